@@ -19,7 +19,7 @@ const list = stackCommand(
 
 const check = stackCommand(
   "check",
-  "check the connections between the media apps, from Overseerr to Plex",
+  "check the connections between the media apps, from Seerr to Plex",
   "apps check",
 )
   .option("-a, --all", "also show the checks that pass")

@@ -1,10 +1,8 @@
 # yaml-language-server: $schema=../node_modules/@bramble-k3s/bramble/include.schema.json
 #
-# Jellyfin plays the library in place of Plex, and Seerr takes the requests in place of Overseerr.
+# Jellyfin plays the library in place of Plex.
 # Copy this file into a folder that `bramble:include` names, as docs/media-recipes.md shows.
 # Its image has not run in Bramble's tests. The settings follow the maker's Dockerfile and source.
-#
-# If Overseerr has run before, first run `bramble apps backup overseerr`: Seerr converts its data.
 #
 # Left to set by hand:
 # 1. Open Jellyfin right after `pulumi up`, and finish its wizard. Until then, the first visitor
@@ -33,7 +31,7 @@ apps:
       /data: { media: true, readOnly: true }
       # /nas: { nfs: "192.168.1.5:/export/library", readOnly: true }
 media:
-  requestManager: seerr
+  requestManager: seerr # also where an Overseerr was adopted, which knows only Plex
   apps:
     plex: { enabled: false }
     # A `uses` of these apps in your stack file replaces the list here, so repeat jellyfin in it.

@@ -7,7 +7,7 @@
 # Left to set by hand:
 # 1. Before `pulumi up`, choose your profiles below: https://recyclarr.dev explains the file. Each
 #    run overwrites the size limits, and the profiles and custom formats with the guides' names.
-# 2. After the first run, choose the new profiles in Overseerr or Seerr, under Settings > Services,
+# 2. After the first run, choose the new profiles in Seerr, under Settings > Services,
 #    and in Radarr and Sonarr for the titles that you have.
 apps:
   recyclarr:

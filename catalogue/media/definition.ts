@@ -77,6 +77,8 @@ export interface MediaAppDefinition<Name = string, ConfigKey = string> {
   readonly access: WebAccess;
   /** HTTP health check on the web port that needs no credentials. */
   readonly health: { readonly path: string };
+  /** A wiring script that runs before each start, with the folder of the app's settings. */
+  readonly beforeStart?: string | undefined;
   /**
    * Set if the first visitor would become the app's administrator. The app then listens on this
    * port of `localhost`, behind a proxy that asks for the secret `key` until the app has an

@@ -1,5 +1,5 @@
 import { lidarr } from "./apps/lidarr";
-import { overseerr } from "./apps/overseerr";
+import { seerr } from "./apps/overseerr";
 import { plex } from "./apps/plex";
 import { prowlarr } from "./apps/prowlarr";
 import { qbittorrent, qbittorrentUser } from "./apps/qbittorrent";
@@ -12,7 +12,7 @@ import type { Link } from "./links";
 const managers = [radarr, sonarr, lidarr];
 
 /** The one list of media apps, in deployment order. Every other list is derived from it. */
-const apps = [prowlarr(managers), qbittorrent, sabnzbd, ...managers, overseerr, plex];
+const apps = [prowlarr(managers), qbittorrent, sabnzbd, ...managers, seerr, plex];
 
 export type MediaAppName = (typeof apps)[number]["name"];
 

@@ -1,5 +1,4 @@
 import type { core } from "@pulumi/kubernetes/types/input";
-import { seerr } from "../../catalogue/media/apps/overseerr";
 import { mediaClaim, mediaPath } from "../../catalogue/media/definition";
 import {
   calls,
@@ -23,7 +22,7 @@ import { ownAppSpec, type Backing, type Surroundings } from "../ownApps/spec";
 import { claimSpec } from "../ownApps/volumes";
 import { pinsOf, volumesFor } from "../../config/apps/mediaFolders";
 import type { OwnAppConfig } from "../../config/apps/schema";
-import { mediaRow, mediaRows } from "../../config/apps/stackApps";
+import { mediaRow, mediaRows, shippedRow } from "../../config/apps/stackApps";
 import { ownClaims } from "../../config/apps/volumes";
 import { keyVariable } from "./wiring/spec.ts";
 import { configClaims, configVolume } from "../../config/apps/mediaClaims";
@@ -82,9 +81,7 @@ export function mediaLabels(name: string) {
 export function enabledRows(media: MediaConfig): MediaAppRow[] {
   return mediaAppNames
     .filter((name) => media.apps[name].enabled)
-    .map((name) =>
-      name === "overseerr" && media.requestManager === "seerr" ? seerr : mediaApps[name],
-    );
+    .map((name) => shippedRow(media, name));
 }
 
 /**
@@ -160,10 +157,10 @@ export function scriptContainer(
 
 /**
  * Init containers that secure an app before it starts. They write its key and login into its
- * settings file, or keep running as a proxy in front of it.
+ * settings file, keep a copy of data that it will convert, or keep running as a proxy in front of it.
  */
 function setupContainers(media: MediaConfig, row: MediaAppRow, config: MountedVolume) {
-  const { name, configPath, firstVisitor, ports, secrets } = row;
+  const { name, configPath, beforeStart, firstVisitor, ports, secrets } = row;
   const login = row.access.authentication === "gate" && hasLogin(media) && loginVariable;
   const files = secrets
     .filter(({ appliedBy }) => appliedBy === "file")
@@ -175,6 +172,10 @@ function setupContainers(media: MediaConfig, row: MediaAppRow, config: MountedVo
         volumes: [config],
       }),
     );
+  if (beforeStart !== undefined) {
+    const command = ["node", `${scriptsPath}/${beforeStart}`, configPath];
+    files.push(scriptContainer(media, { name: "prepare", command, volumes: [config] }));
+  }
   if (firstVisitor === undefined) return files;
   const proxy = scriptContainer(media, {
     name: "setup-proxy",
@@ -236,6 +237,9 @@ function specOf(media: MediaConfig, row: MediaAppRow, own: AppSpec): AppSpec {
   const nodeSelector = { ...nodeLabels, ...(own.pod?.nodeSelector as Texts | undefined) };
   const initContainers = setupContainers(media, row, config);
   const { requests, limits } = resourcesOf(resources, row);
+  // A user of the whole pod would also be that of a sidecar which needs root, such as a VPN.
+  const hasOwnUser = unprivileged && own.runsAsContainers === true;
+  const ownUser = { runAsUser: media.puid, runAsGroup: media.pgid, runAsNonRoot: media.puid !== 0 };
   return {
     name,
     namespace: media.namespace,
@@ -301,11 +305,16 @@ function specOf(media: MediaConfig, row: MediaAppRow, own: AppSpec): AppSpec {
     limits: { ...limits, ...(resource !== undefined && { [resource]: "1" }) },
     user: unprivileged ? media.puid : "root",
     group: media.pgid,
+    runsAsContainers: hasOwnUser,
     // Only privileged containers can open a device by its path. A device plugin needs no privileges.
-    security:
-      device === undefined
-        ? undefined
-        : { privileged: true, allowPrivilegeEscalation: undefined, capabilities: undefined },
+    security: {
+      ...(hasOwnUser && ownUser),
+      ...(device !== undefined && {
+        privileged: true,
+        allowPrivilegeEscalation: undefined,
+        capabilities: undefined,
+      }),
+    },
     traffic: trafficOf(media, row, own),
     pod: {
       // SABnzbd only accepts requests for its own host name. This makes `http://sabnzbd:8080` work.

@@ -1,7 +1,13 @@
 // The media apps as rows like those of the user's apps, so that one set of rules and one renderer
 // serve both.
 import { imageReference } from "../../catalogue/images";
-import { type MediaAppName, mediaAppNames, mediaApps } from "../../catalogue/media/mediaApps";
+import { isOverseerr, overseerr } from "../../catalogue/media/apps/overseerr";
+import {
+  type MediaAppName,
+  mediaAppNames,
+  type MediaAppRow,
+  mediaApps,
+} from "../../catalogue/media/mediaApps";
 import type { Config, MediaConfig } from "../schema";
 import { type Apps, emptyApp, type OwnAppConfig } from "./schema";
 
@@ -10,8 +16,21 @@ export function isAdopted({ adopted }: MediaConfig, app: string): boolean {
   return adopted[app]?.includes("Deployment") === true;
 }
 
+/** Whether the app `overseerr` runs Overseerr, and not Seerr. */
+function keepsOverseerr(media: MediaConfig): boolean {
+  const { image, adoptedSettings } = media.apps.overseerr;
+  if (media.requestManager !== undefined) return media.requestManager === "overseerr";
+  if (image !== undefined) return isOverseerr(image);
+  // Seerr has no root, so it could not take over the files of another user as Overseerr's image does.
+  return adoptedSettings !== undefined || isAdopted(media, "overseerr");
+}
+
+/** What Bramble ships for an app of this stack. */
+export const shippedRow = (media: MediaConfig, name: MediaAppName): MediaAppRow =>
+  name === "overseerr" && keepsOverseerr(media) ? overseerr : mediaApps[name];
+
 export function mediaRow(media: MediaConfig, name: MediaAppName): OwnAppConfig {
-  const { image, ports } = mediaApps[name];
+  const { image, ports } = shippedRow(media, name);
   const given = media.apps[name];
   const { uses, lan, networks, volumes, node, internet, sidecars, environment } = given;
   return {

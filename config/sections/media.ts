@@ -1,9 +1,5 @@
 import { z } from "zod";
-import {
-  type MediaAppName,
-  mediaAppNames,
-  mediaApps as shipped,
-} from "../../catalogue/media/mediaApps";
+import { type MediaAppName, mediaAppNames } from "../../catalogue/media/mediaApps";
 import {
   container,
   environment,
@@ -218,8 +214,10 @@ export const media = z.strictObject({
   pgid: atLeast(0).default(1000).describe("Group id the apps run as."),
   requestManager: z
     .enum(["overseerr", "seerr"])
-    .default("overseerr")
-    .describe("The app for requests: Overseerr, or its successor Seerr."),
+    .optional()
+    .describe(
+      "The program of the app `overseerr`. Default: `seerr`, unless that app was adopted or has an `image` of Overseerr.",
+    ),
   storage: z
     .strictObject({
       mediaClass: z.string().default("nfs-client").describe("Class of claim `media-storage`."),
@@ -276,8 +274,6 @@ function* sidecarProblems(media: MediaConfig, app: MediaAppName): Problems {
         path,
         `${media.podSecurity} does not admit a VPN: set media.podSecurity to privileged`,
       );
-    if (shipped[app].user === "unprivileged")
-      yield problem(path, `${app} runs without root, and so would its sidecar: remove it`);
     if (Object.keys(sidecar.volumes).length + writableFiles(sidecar).length > 0)
       yield problem(path, "can keep nothing: remove its `volumes` and writable files");
     if (typeof sidecar.health === "string")

@@ -1,5 +1,5 @@
 import { type Image, images } from "../../catalogue/images";
-import { seerr } from "../../catalogue/media/apps/overseerr";
+import { overseerr } from "../../catalogue/media/apps/overseerr";
 import { type MediaAppRow, mediaApps } from "../../catalogue/media/mediaApps";
 import { extensionsOf, usedServices } from "../../config/derived";
 import type { Config } from "../../config/schema";
@@ -58,7 +58,7 @@ const databases = ["base", "node", "debian", "databases"] as const;
 
 /** All images that the lab has without a registry to pull from. Those that need compiling come last. */
 export const labImages: readonly LabImage[] = [
-  ...[...Object.values(mediaApps), seerr].map(mediaApp),
+  ...[...Object.values(mediaApps), overseerr].map(mediaApp),
   { replaces: images.pause, layers: ["base"], entrypoint: pause },
   // Earlier releases, and their stand-ins for k3s, ask for this tag.
   { replaces: { ...images.pause, tag: "3.6" }, layers: ["base"], entrypoint: pause },

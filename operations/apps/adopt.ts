@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
 import type { apps } from "@pulumi/kubernetes/types/output";
+import { isOverseerr } from "../../catalogue/media/apps/overseerr";
 import { type AdoptedKind, adoptedKinds } from "../../config/sections/media";
 import type { MediaConfig } from "../../config/schema";
 import {
@@ -43,9 +44,11 @@ function claimsOf({ spec }: Workload) {
     });
 }
 
+/** Seerr has in `/app/config` the folder that the other apps have in `/config`. */
 const mounts = (workload: Workload): string[] =>
   claimsOf(workload).map(
-    ({ mountPath, claim, folder }) => `${mountPath} in ${claim}${folder ? `/${folder}` : ""}`,
+    ({ mountPath, claim, folder }) =>
+      `${mountPath.replace(/^\/app\/config/, "/config")} in ${claim}${folder ? `/${folder}` : ""}`,
   );
 
 /**
@@ -67,6 +70,23 @@ const imagesOf = ({ spec }: Workload): string[] =>
   (spec?.template?.spec?.containers ?? []).map(
     ({ image = "" }) => image.split("@")[0]?.split("/").at(-1)?.split(":")[0] ?? "",
   );
+
+/** Whether two workloads run the same program. Overseerr and Seerr count as one. */
+export function runSameProgram(one: Workload, other: Workload): boolean {
+  const programsOf = (workload: Workload) =>
+    imagesOf(workload).map((name) => (isOverseerr(name) ? "seerr" : name));
+  return programsOf(one).some((name) => programsOf(other).includes(name));
+}
+
+/** The setting with which an adopted request manager stays the program that it is. */
+export function requestManagerOf(unchanged: readonly Workload[], media: MediaConfig) {
+  const live = unchanged.find(
+    ({ kind, metadata }) => kind === "Deployment" && metadata?.name === "overseerr",
+  );
+  if (live === undefined || media.requestManager !== undefined) return {};
+  const isSeerr = imagesOf(live).some((name) => name.includes("seerr") && !isOverseerr(name));
+  return { "media.requestManager": isSeerr ? "seerr" : "overseerr" };
+}
 
 /** An object that exists, but that the stack does not manage yet. */
 interface Foreign {
@@ -179,7 +199,7 @@ async function takeInventory(
       // The app already runs under another name. A second Deployment would use the same database.
       ...created.flatMap(({ metadata: { name }, body }) =>
         left
-          .filter((one) => imagesOf(one).some((image) => imagesOf(body).includes(image)))
+          .filter((one) => runSameProgram(one, body))
           .map(
             (one) => `${labelOf(one)} runs ${name} already: set media.apps.${name}.enabled: false`,
           ),
@@ -303,7 +323,10 @@ export async function adoptApps(options: AdoptAppsOptions): Promise<number> {
       folder,
     );
     await takeSecrets(false);
-    const edits = { "media.adopted": inShortLines(withAdopted(adopted, unchanged)) };
+    const edits = {
+      "media.adopted": inShortLines(withAdopted(adopted, unchanged)),
+      ...requestManagerOf(unchanged, config.media),
+    };
     const settingsEdits = settings.map(
       ({ name, found: where }) =>
         [`media.apps.${name}.adoptedSettings`, inShortLines(where)] as const,

@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { imageReference, images, type Image } from "../../catalogue/images";
-import { seerr } from "../../catalogue/media/apps/overseerr";
+import { overseerr } from "../../catalogue/media/apps/overseerr";
 import { mediaAppNames, mediaApps } from "../../catalogue/media/mediaApps";
 
 describe("images", () => {
   const rows: [string, Image][] = [
     ...Object.entries(images),
-    ...[...Object.values(mediaApps), seerr].map(({ image }): [string, Image] => [
+    ...[...Object.values(mediaApps), overseerr].map(({ image }): [string, Image] => [
       image.repository,
       image,
     ]),

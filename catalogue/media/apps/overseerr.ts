@@ -1,16 +1,21 @@
 import type { MediaAppDefinition } from "../definition";
 
-export const overseerr = {
+/**
+ * Overseerr's successor. It has the name `overseerr`, so that a stack which changes from one to the
+ * other keeps its address, its API key and all links.
+ *
+ * @see https://docs.seerr.dev/migration-guide
+ */
+export const seerr = {
   name: "overseerr",
-  title: "Overseerr",
+  title: "Seerr",
   component: "request-manager",
   description: "Takes requests for films and series and hands them to Radarr and Sonarr",
-  website: "https://overseerr.dev",
+  website: "https://seerr.dev",
   image: {
-    // Archived upstream, so there will be no new releases. `seerr` is its successor.
-    // renovate: datasource=docker depName=lscr.io/linuxserver/overseerr
-    repository: "lscr.io/linuxserver/overseerr",
-    tag: "v1.35.0-ls159",
+    // renovate: datasource=docker depName=ghcr.io/seerr-team/seerr
+    repository: "ghcr.io/seerr-team/seerr",
+    tag: "v3.5.2",
   },
   wave: 3,
   ports: [{ name: "http", number: 5055 }],
@@ -18,17 +23,18 @@ export const overseerr = {
   // `/api/v1/status` asks GitHub for updates, and hangs without the Internet.
   health: { path: "/api/v1/settings/public" },
   firstVisitor: { port: 5056, key: "overseerr-api-key" },
-  configPath: "/config",
+  beforeStart: "keepOverseerr.ts",
+  configPath: "/app/config",
   media: "none",
-  user: "rootFirst",
-  // Overseerr only reads its API key from settings.json. Seerr reads the variable.
+  // Overseerr's image has given all its files to `media.puid`, which is this user too.
+  user: "unprivileged",
   secrets: [
     {
       key: "overseerr-api-key",
       configKey: "overseerrApiKey",
       generated: "apiKey",
       variable: "API_KEY",
-      appliedBy: "file",
+      appliedBy: "environment",
       stored: {
         files: ["/app/config/settings.json", "/config/settings.json"],
         pattern: /"main":\s*\{[^{}]*?"apiKey":\s*"([^"]+)"/,
@@ -45,21 +51,23 @@ export const overseerr = {
   ],
 } as const satisfies MediaAppDefinition;
 
-/**
- * Overseerr's successor. It is deployed under the name `overseerr`, so that its address, API key
- * and all links remain valid. It migrates Overseerr's configuration automatically.
- *
- * @see https://docs.seerr.dev/migration-guide
- */
-export const seerr = {
-  ...overseerr,
-  website: "https://seerr.dev",
+/** For a stack that asks for Overseerr, or has adopted one. */
+export const overseerr = {
+  ...seerr,
+  title: "Overseerr",
+  website: "https://overseerr.dev",
   image: {
-    // renovate: datasource=docker depName=ghcr.io/seerr-team/seerr
-    repository: "ghcr.io/seerr-team/seerr",
-    tag: "v3.5.2",
+    // Its last release: the project is archived.
+    // renovate: datasource=docker depName=lscr.io/linuxserver/overseerr
+    repository: "lscr.io/linuxserver/overseerr",
+    tag: "v1.35.0-ls159",
   },
-  configPath: "/app/config",
-  user: "unprivileged",
-  secrets: [{ ...overseerr.secrets[0], appliedBy: "environment" }],
+  beforeStart: undefined,
+  configPath: "/config",
+  user: "rootFirst",
+  // Overseerr only reads its API key from settings.json.
+  secrets: [{ ...seerr.secrets[0], appliedBy: "file" }],
 } as const satisfies MediaAppDefinition;
+
+/** Whether an image is Overseerr's, by the last part of its name. */
+export const isOverseerr = (image: string): boolean => /overseerr[^/]*$/.test(image);

@@ -40,12 +40,12 @@ describe("rendered manifests of the media stack", () => {
   });
 
   it("the variants are as reviewed", () => {
-    const seerr = appSettings("overseerr", mediaConfig({ requestManager: "seerr" }));
-    const apps = { plex: { enabled: false }, overseerr: { enabled: false } };
+    const overseerr = appSettings("overseerr", mediaConfig({ requestManager: "overseerr" }));
+    const apps = { plex: { enabled: false } };
     const restricted = appSettings("radarr", mediaConfig({ podSecurity: "restricted", apps }));
     const unaddressed = appSettings("radarr", mediaConfig({ apps: {} }));
     matchesGoldenYaml("media/variants.yaml", {
-      seerr: appPod(seerr),
+      overseerr: appPod(overseerr),
       restricted: appPod(restricted),
       clusterIp: [renderService(unaddressed.spec).spec, renderNetworkPolicy(unaddressed.spec).spec],
     });

@@ -114,7 +114,7 @@ describe("media stack", () => {
         const { drop, add } = wire(context["capabilities"]);
         assert.deepEqual(drop, ["ALL"]);
         const baseline = ["CHOWN", "DAC_OVERRIDE", "FOWNER", "KILL", "SETGID", "SETUID"];
-        assert.deepEqual(add, baseline);
+        assert.deepEqual(add, name === "overseerr" ? undefined : baseline);
       });
 
       it("is replaced, never doubled: two processes would corrupt its database", () => {
@@ -220,12 +220,57 @@ describe("media stack", () => {
   it("says which apps a restricted namespace would refuse", () => {
     assert.throws(
       () => mediaAppSettings(mediaConfig({ podSecurity: "restricted" })),
-      /^Error: bramble:media\.podSecurity: restricted does not admit overseerr, plex, .* choose baseline/,
+      /^Error: bramble:media\.podSecurity: restricted does not admit plex, .* choose baseline/,
     );
   });
 
+  it("runs Overseerr only where the stack file asks for it, names its image or has adopted it", () => {
+    const [theirs, newer] = ["lscr.io/linuxserver/overseerr:develop", "overseerr.lan/seerr:v4"];
+    const adoptedSettings = { labels: { app: "overseerr" } };
+    const cases: readonly (readonly [object, string])[] = [
+      [{}, "Seerr"],
+      [{ apps: { overseerr: { image: newer } } }, "Seerr"],
+      [{ adopted: { radarr: ["Deployment"] } }, "Seerr"],
+      [{ requestManager: "seerr", apps: { overseerr: { adoptedSettings } } }, "Seerr"],
+      [{ requestManager: "overseerr" }, "Overseerr"],
+      [{ apps: { overseerr: { image: theirs } } }, "Overseerr"],
+      [{ adopted: { overseerr: ["Deployment"] } }, "Overseerr"],
+      [{ apps: { overseerr: { adoptedSettings } } }, "Overseerr"],
+    ];
+    for (const [settings, title] of cases) {
+      const { row, given, spec } = appSettings("overseerr", mediaConfig({ ...settings }));
+      assert.equal(row.title, title, JSON.stringify(settings));
+      assert.equal(given.image, spec.image);
+    }
+  });
+
+  it("gives Seerr the folder of Overseerr, and the user that owns its files", () => {
+    const ids = { puid: 1026, pgid: 100 };
+    const [seerr, overseerr] = ["seerr", "overseerr"].map((requestManager) =>
+      appSettings("overseerr", mediaConfig({ ...ids, requestManager })),
+    );
+    assert.ok(seerr && overseerr);
+    assert.deepEqual(seerr.configVolume, overseerr.configVolume);
+    assert.partialDeepStrictEqual(overseerr.spec.config, { PUID: "1026", PGID: "100" });
+    assert.partialDeepStrictEqual(wire(appPod(seerr))["securityContext"], {
+      runAsUser: 1026,
+      runAsGroup: 100,
+    });
+  });
+
+  it("lets a sidecar of Seerr run as root, and Seerr itself not", () => {
+    const sidecars = { vpn: { image: "acme/vpn:1", user: "root" } };
+    const app = appSettings("overseerr", mediaConfig({ apps: { overseerr: { sidecars } } }));
+    const pod = wire(wire(appPod(app))["securityContext"]);
+    assert.deepEqual([pod["runAsUser"], pod["runAsNonRoot"]], [undefined, undefined]);
+    assert.partialDeepStrictEqual(container(app).securityContext, {
+      runAsUser: 1000,
+      runAsNonRoot: true,
+    });
+  });
+
   it("puts Seerr in Overseerr's place, name, address and key kept", () => {
-    const app = appSettings("overseerr", mediaConfig({ requestManager: "seerr" }));
+    const app = appSettings("overseerr");
     const { image, name, volumeMounts } = container(app);
     assert.equal(name, "overseerr");
     assert.match(image, /^ghcr\.io\/seerr-team\/seerr:v/);

@@ -49,10 +49,6 @@ describe("the inventory of secrets", () => {
   });
 
   it("tells the consumers of a key from the links between the apps", () => {
-    assert.deepEqual(inventory.radarrApiKey.consumers.slice(0, 3), [
-      "Radarr",
-      "Prowlarr",
-      "Overseerr",
-    ]);
+    assert.deepEqual(inventory.radarrApiKey.consumers.slice(0, 3), ["Radarr", "Prowlarr", "Seerr"]);
   });
 });

@@ -127,16 +127,19 @@
   automountServiceAccountToken: false
   enableServiceLinks: false
   terminationGracePeriodSeconds: 60
-  securityContext: { fsGroup: 1000, fsGroupChangePolicy: OnRootMismatch, seccompProfile: { type: RuntimeDefault } }
+  securityContext:
+    runAsNonRoot: true
+    runAsUser: 1000
+    runAsGroup: 1000
+    fsGroup: 1000
+    fsGroupChangePolicy: OnRootMismatch
+    seccompProfile: { type: RuntimeDefault }
   hostname: overseerr
   initContainers:
     - name: prepare
       image: docker.io/library/node:26.15.1-alpine3.25
       imagePullPolicy: IfNotPresent
-      command: [ node, /wiring/prepare.ts, overseerr, /config, API_KEY ]
-      env:
-        - name: API_KEY
-          valueFrom: { secretKeyRef: { name: media-stack-secrets, key: overseerr-api-key } }
+      command: [ node, /wiring/keepOverseerr.ts, /app/config ]
       resources: { requests: { cpu: 10m, memory: 48Mi }, limits: { cpu: "1", memory: 256Mi } }
       terminationMessagePolicy: FallbackToLogsOnError
       securityContext:
@@ -147,7 +150,7 @@
         runAsGroup: 1000
         runAsNonRoot: true
       volumeMounts:
-        - { name: config, mountPath: /config, subPath: overseerr }
+        - { name: config, mountPath: /app/config, subPath: overseerr }
         - { name: wiring, mountPath: /wiring, readOnly: true }
     - name: setup-proxy
       image: docker.io/library/node:26.15.1-alpine3.25
@@ -172,10 +175,14 @@
     - { key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 300 }
   containers:
     - name: overseerr
-      image: lscr.io/linuxserver/overseerr:v1.35.0-ls159
+      image: ghcr.io/seerr-team/seerr:v3.5.2
       imagePullPolicy: IfNotPresent
       envFrom: [ { configMapRef: { name: media-common-config } } ]
-      env: [ { name: HOST, value: localhost }, { name: PORT, value: "5056" } ]
+      env:
+        - { name: HOST, value: localhost }
+        - { name: PORT, value: "5056" }
+        - name: API_KEY
+          valueFrom: { secretKeyRef: { name: media-stack-secrets, key: overseerr-api-key } }
       ports: [ { name: http, containerPort: 5055, protocol: TCP } ]
       resources: { requests: { cpu: 50m, memory: 256Mi }, limits: { cpu: "1", memory: 1Gi } }
       terminationMessagePolicy: FallbackToLogsOnError
@@ -194,10 +201,8 @@
         periodSeconds: 10
         timeoutSeconds: 5
         failureThreshold: 3
-      securityContext:
-        allowPrivilegeEscalation: false
-        capabilities: { drop: [ ALL ], add: [ CHOWN, DAC_OVERRIDE, FOWNER, KILL, SETGID, SETUID ] }
-      volumeMounts: [ { name: config, mountPath: /config, subPath: overseerr } ]
+      securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ ALL ] } }
+      volumeMounts: [ { name: config, mountPath: /app/config, subPath: overseerr } ]
   volumes:
     - { name: config, persistentVolumeClaim: { claimName: media-configs } }
     - { name: wiring, configMap: { name: media-wiring, defaultMode: 292 } }

@@ -13,6 +13,7 @@ import { Rollouts } from "../../../components/cluster/rollout/Rollouts";
 import type { Workload } from "../../../components/cluster/rollout/workloads";
 import { applicationOf } from "../../../components/gitops/renderAppsDelivery";
 import { VolumeMoves } from "../../../components/volumeMoves/VolumeMoves";
+import { stackApps } from "../../../config/apps/stackApps";
 import { type Config, configSchema } from "../../../config/schema";
 import type { RunningApp } from "../../../operations/apps/findApp";
 import { withFolder } from "../folders";
@@ -103,19 +104,24 @@ function guardedOf(config: Config) {
 const faked =
   /:(Service|Secret|ConfigMap|Job|Deployment|CronJob|HorizontalPodAutoscaler|Database|ClusterPatch|PersistentVolumeClaimPatch)$/;
 
+/** Unlike those of own apps, the claims of the media stack are no patches. */
+const isMediaClaim = (urn: string) => /MediaStack\$[^$]*:PersistentVolumeClaim::/.test(urn);
+
 async function resourcesOf(file: Sections, secrets: Record<string, string>): Promise<Resource[]> {
   const { registrations } = await runProgram(
     { ...base, ops: backedUp, ...file },
     { secrets, outputs: plausibleOutputs },
   );
   return registrations
-    .filter(({ type }) => faked.test(type))
+    .filter(({ type, urn }) => faked.test(type) || isMediaClaim(urn))
     .map(({ urn, type, inputs }) => ({
       urn,
       type,
       inputs: JSON.parse(JSON.stringify(inputs, reveal)) as Stored,
     }))
-    .filter(({ inputs }) => ["apps", "postgres"].includes(inputs.metadata.namespace ?? ""));
+    .filter(({ inputs }) =>
+      ["apps", "media", "postgres"].includes(inputs.metadata.namespace ?? ""),
+    );
 }
 
 const phases = [["Secret", "ConfigMap"], ["Job"], ["Deployment", "CronJob"]];
@@ -452,7 +458,7 @@ export class FakeStack {
       throw error;
     };
     const ends = await Promise.allSettled(
-      Object.keys(this.config.apps).map((app) => update(app).catch(failed)),
+      Object.keys(stackApps(this.config)).map((app) => update(app).catch(failed)),
     );
     // Pulumi shows each error.
     const errors = ends.flatMap((end) =>
@@ -476,8 +482,8 @@ export class FakeStack {
   }
 
   private runs(key: string): boolean {
-    const [kind = "", name = ""] = key.split(" apps/");
-    const live = this.cluster.get(pluralOf(kind), "apps", name);
+    const [kind = "", namespace, name = ""] = key.split(/[ /]/);
+    const live = this.cluster.get(pluralOf(kind), namespace, name);
     return kind === "Job"
       ? !live || JSON.stringify(live.status).includes("Complete")
       : this.cluster.serving(name).length > 0;

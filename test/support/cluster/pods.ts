@@ -33,7 +33,13 @@ export function tagsOf({ spec }: Pod): readonly string[] {
   let tags = known.get(spec);
   if (tags === undefined) {
     const { databases, folders } = storageOf({ spec });
-    tags = [...new Set([...databases, ...folders.map(({ claim }) => `apps.${claim}`)])];
+    // The backups of a media app's settings have the name of the app.
+    const volumes = folders.map(({ claim, subPath }) =>
+      claim.startsWith("media-configs")
+        ? (subPath ?? claim.slice("media-configs-".length))
+        : `apps.${claim}`,
+    );
+    tags = [...new Set([...databases, ...volumes])];
     known.set(spec, tags);
   }
   return tags;

@@ -232,9 +232,9 @@ describe("an existing cluster gets the production stack", () => {
   });
 
   it("passes restricted with the apps whose images never need root", async () => {
-    const rooted = ["overseerr", "plex"];
+    const rooted = ["plex"];
     const off = Object.fromEntries(rooted.map((name) => [name, { enabled: false }]));
-    await assert.rejects(apply({ podSecurity: "restricted" }), /overseerr, plex/);
+    await assert.rejects(apply({ podSecurity: "restricted" }), /does not admit plex,/);
     await apply({ podSecurity: "restricted", apps: { ...off, radarr: { secretGeneration: 2 } } });
     assert.match(admission(media, privileged), /violates PodSecurity "restricted:latest"/);
     assert.deepEqual(refusedApps(), []);
