@@ -29,9 +29,9 @@ export interface ChartRow {
   readonly version: string;
   /**
    * The oldest Kubernetes that the chart accepts, if that is newer than 1.25, and the newest version
-   * of the chart for older clusters.
+   * of the chart for older clusters, if one works with Bramble.
    */
-  readonly kubeVersion?: { readonly minor: number; readonly otherwise: string };
+  readonly kubeVersion?: { readonly minor: number; readonly otherwise?: string };
   /** Namespace of the release. Each release has its own. */
   readonly namespace: string;
   /** Name of the Helm release. Default: `chart`. */
@@ -98,7 +98,7 @@ export const charts = {
     chart: "metallb",
     repository: "https://metallb.github.io/metallb",
     // renovate: datasource=helm depName=metallb registryUrl=https://metallb.github.io/metallb
-    version: "0.16.1",
+    version: "0.16.2",
     namespace: "metallb-system",
     crds: { from: "chart" },
     podSecurity: "privileged",
@@ -107,7 +107,7 @@ export const charts = {
     chart: "cert-manager",
     repository: "oci://quay.io/jetstack/charts",
     // renovate: datasource=docker depName=quay.io/jetstack/charts/cert-manager
-    version: "v1.21.1",
+    version: "v1.22.0",
     namespace: "cert-manager",
     crds: { from: "chart" },
     podSecurity: "restricted",
@@ -118,17 +118,19 @@ export const charts = {
     chart: "kube-prometheus-stack",
     repository: "oci://ghcr.io/prometheus-community/charts",
     // renovate: datasource=docker depName=ghcr.io/prometheus-community/charts/kube-prometheus-stack
-    version: "88.5.3",
+    version: "97.3.1",
     namespace: "monitoring",
     crds: { from: "hook", values: { crds: { upgradeJob: prometheusCrdJob } } },
     podSecurity: "privileged",
   },
   // Since March 2026, grafana/loki's own chart only supports Grafana Enterprise Logs.
+  // Stay with charts of Loki 3. In Loki 4 a missing chunk fails the query, and size-limit.sh deletes
+  // the oldest chunks.
   loki: {
     chart: "loki",
     repository: "oci://ghcr.io/grafana-community/helm-charts",
     // renovate: datasource=docker depName=ghcr.io/grafana-community/helm-charts/loki
-    version: "18.11.0",
+    version: "22.8.4",
     namespace: "loki",
     crds: { from: "none" },
     podSecurity: "restricted",
@@ -140,7 +142,7 @@ export const charts = {
     chart: "alloy",
     repository: "https://grafana.github.io/helm-charts",
     // renovate: datasource=helm depName=alloy registryUrl=https://grafana.github.io/helm-charts
-    version: "1.11.1",
+    version: "1.17.0",
     namespace: "alloy",
     crds: { from: "none" },
     podSecurity: "privileged",
@@ -150,7 +152,7 @@ export const charts = {
     chart: "argo-cd",
     repository: "oci://ghcr.io/argoproj/argo-helm",
     // renovate: datasource=docker depName=ghcr.io/argoproj/argo-helm/argo-cd
-    version: "10.1.1",
+    version: "10.21.3",
     namespace: "argocd",
     release: "argocd",
     crds: { from: "chart" },
@@ -162,7 +164,7 @@ export const charts = {
     chart: "csi-driver-nfs",
     repository: "https://kubernetes-csi.github.io/csi-driver-nfs",
     // renovate: datasource=helm depName=csi-driver-nfs registryUrl=https://kubernetes-csi.github.io/csi-driver-nfs
-    version: "4.13.4",
+    version: "4.13.6",
     namespace: "csi-driver-nfs",
     crds: { from: "none" },
     podSecurity: "privileged",
@@ -172,7 +174,8 @@ export const charts = {
     chart: "cloudnative-pg",
     repository: "https://cloudnative-pg.github.io/charts",
     // renovate: datasource=helm depName=cloudnative-pg registryUrl=https://cloudnative-pg.github.io/charts
-    version: "0.29.0",
+    version: "0.30.0",
+    kubeVersion: { minor: 29 },
     namespace: "cnpg-system",
     crds: { from: "chart" },
     podSecurity: "restricted",
@@ -182,7 +185,7 @@ export const charts = {
     chart: "valkey",
     repository: "https://valkey.io/valkey-helm",
     // renovate: datasource=helm depName=valkey registryUrl=https://valkey.io/valkey-helm
-    version: "0.11.0",
+    version: "1.1.1",
     namespace: "valkey",
     crds: { from: "none" },
     podSecurity: "restricted",
@@ -192,7 +195,7 @@ export const charts = {
     chart: "hydra",
     repository: "https://k8s.ory.com/helm/charts",
     // renovate: datasource=helm depName=hydra registryUrl=https://k8s.ory.com/helm/charts
-    version: "0.62.1",
+    version: "0.65.0",
     namespace: "hydra",
     crds: { from: "none" },
     podSecurity: "restricted",
@@ -201,7 +204,7 @@ export const charts = {
     chart: "oathkeeper",
     repository: "https://k8s.ory.com/helm/charts",
     // renovate: datasource=helm depName=oathkeeper registryUrl=https://k8s.ory.com/helm/charts
-    version: "0.62.1",
+    version: "0.65.0",
     namespace: "oathkeeper",
     crds: { from: "none" },
     podSecurity: "restricted",

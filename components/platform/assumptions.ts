@@ -179,7 +179,7 @@ const assumptions: Readonly<Record<ChartName, readonly Assumption[]>> = {
     ports({ service: { port: 6379 } }),
     losing("the apps' password does not fit", { auth: { enabled: true } }),
     losing("Valkey's data can be lost, or is not backed up", {
-      dataStorage: { enabled: true, keepPvc: true, persistentVolumeClaimName: unset },
+      persistence: { enabled: true, keepOnUninstall: true, existingClaim: unset },
     }),
   ],
   hydra: [

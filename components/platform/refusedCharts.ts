@@ -20,6 +20,7 @@ export async function refusedCharts(config: Config, api: Api): Promise<string[]>
     if (chart?.kubeVersion === undefined || minor >= chart.kubeVersion.minor) return [];
     if (chartOf(part, config).version !== chart.version) return [];
     const { minor: needed, otherwise } = chart.kubeVersion;
-    return `bramble:${sectionPath}.version: the chart ${chart.chart} ${chart.version} needs Kubernetes 1.${needed}, and the cluster has ${found}: upgrade the cluster, and until then set ${otherwise}`;
+    const meanwhile = otherwise === undefined ? "" : `, and until then set ${otherwise}`;
+    return `bramble:${sectionPath}.version: the chart ${chart.chart} ${chart.version} needs Kubernetes 1.${needed}, and the cluster has ${found}: upgrade the cluster${meanwhile}`;
   });
 }

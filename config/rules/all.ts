@@ -3,6 +3,7 @@ import { appHostWarnings, appsProblems, scheduleWarnings, sharedNameProblems } f
 import { mediaFolderProblems, mediaFolderWarnings } from "../apps/mediaRules";
 import { usesWarnings } from "../apps/usesRules";
 import { serverWarnings } from "../apps/serverRules";
+import { chartVersionProblems, chartVersionWarnings } from "./chartVersions";
 import { clearTextWarnings } from "./clearText";
 import { databaseProblems, databaseWarnings } from "./databases";
 import { deliveryProblems } from "../sections/delivery";
@@ -64,6 +65,7 @@ export function checkRules(config: Config): Findings {
       ...databaseProblems(config),
       ...releasesProblems(config),
       ...accessProblems(config),
+      ...chartVersionProblems(config),
     ],
     warnings: [
       ...ofHosts.warnings,
@@ -92,6 +94,7 @@ export function checkRules(config: Config): Findings {
       ...releaseWarnings(config),
       ...gateWarnings(config),
       ...accessWarnings(config),
+      ...chartVersionWarnings(config),
     ],
   };
 }

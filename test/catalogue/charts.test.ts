@@ -19,6 +19,15 @@ describe("the chart catalogue", () => {
       assert.ok(isAtLeast(version, "41.5.0"), version);
   });
 
+  it("holds Loki's chart at the major version that is known to run Loki 3", () => {
+    const { packageRules } = JSON.parse(
+      readFileSync(join(__dirname, "..", "..", "renovate.json"), "utf8"),
+    ) as { packageRules: { matchPackageNames?: string[]; allowedVersions?: string }[] };
+    const name = `${charts.loki.repository.slice("oci://".length)}/loki`;
+    const rule = packageRules.find(({ matchPackageNames }) => matchPackageNames?.includes(name));
+    assert.equal(rule?.allowedVersions, `<${parseInt(charts.loki.version) + 1}`);
+  });
+
   it("gives each release a namespace of its own, so that each has its own Pod Security level", () => {
     assert.equal(new Set(rows.map((row) => row.namespace)).size, rows.length);
   });

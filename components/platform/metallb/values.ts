@@ -14,7 +14,7 @@ const webhookPort = 9443;
  * the API server would reject the address pools ("failed calling webhook"), which Pulumi does not
  * retry.
  *
- * @see https://github.com/metallb/metallb/blob/v0.16.1/internal/k8s/k8s.go (`AddReadyzCheck`)
+ * @see https://github.com/metallb/metallb/blob/v0.16.2/internal/k8s/k8s.go (`AddReadyzCheck`)
  * @see https://github.com/metallb/metallb/issues/1597
  */
 function webhookReadiness() {
@@ -30,7 +30,7 @@ function webhookReadiness() {
 /**
  * Values of the MetalLB chart. Only layer 2 mode is used, so both BGP backends are off.
  *
- * @see https://github.com/metallb/metallb/blob/v0.16.1/charts/metallb/values.yaml
+ * @see https://github.com/metallb/metallb/blob/v0.16.2/charts/metallb/values.yaml
  */
 export function metallbValues(priority: Priority = {}) {
   return {

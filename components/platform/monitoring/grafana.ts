@@ -53,29 +53,27 @@ function usersChecksum({ users, rotated }: LoginSettings): string {
 }
 
 /**
- * Writes the password of the Secret into an existing database, and then runs its arguments. Grafana
- * also starts if that fails, because its other users can still sign in.
+ * Writes the password of the Secret into an existing database, and then starts Grafana. Grafana
+ * also starts if that fails, because its other users can still sign in. The CLI exits with 0 after
+ * most failures, so only its own line of success counts.
  *
- * @see https://grafana.com/docs/grafana/latest/cli/#reset-admin-password
+ * @see https://github.com/grafana/grafana/blob/v12.2.1/pkg/cmd/grafana-cli/commands/reset_password_command.go
  */
 const setPassword = [
-  "printenv GF_SECURITY_ADMIN_PASSWORD |",
+  "said=`printenv GF_SECURITY_ADMIN_PASSWORD |",
   'grafana cli --homepath "$GF_PATHS_HOME" --config "$GF_PATHS_CONFIG"',
-  "admin reset-admin-password --password-from-stdin &&",
-  `echo '${passwordIsSet}' >&2 ||`,
-  "echo 'error: the password of admin was not set, so the earlier one still works' >&2;",
+  "admin reset-admin-password --password-from-stdin 2>&1`;",
+  `printf '%s\\n' "$said";`,
+  `case $said in *'Admin password changed successfully'*) echo '${passwordIsSet}' >&2 ;;`,
+  "*) echo 'error: the password of admin was not set, so the earlier one still works' >&2 ;; esac;",
   'exec "$@"',
 ].join(" ");
 
-function commandOf({ passwordSince, mayKeepDatabase }: GrafanaSettings): string[] {
-  // The chart sets GOMEMLIMIT to the full memory limit, but the data source plugins need some of
-  // it too. Setting it again under `env` would make the upgrade fail because of the duplicate
-  // name.
-  const server = ["env", "GOMEMLIMIT=384MiB", "/run.sh"];
-  // Until the first rotation, a database has the password that it was created with.
-  if (passwordSince === undefined || !mayKeepDatabase) return server;
-  return ["sh", "-c", setPassword, "sh", ...server];
-}
+/** Until the first rotation, a database has the password that it was created with. */
+const commandOf = ({ passwordSince, mayKeepDatabase }: GrafanaSettings) =>
+  passwordSince !== undefined && mayKeepDatabase === true
+    ? { command: ["sh", "-c", setPassword, "sh", "/run.sh"] }
+    : {};
 
 export function grafanaValues(settings: GrafanaSettings, calls?: WebCalls) {
   const { urls, login } = settings;
@@ -99,7 +97,12 @@ export function grafanaValues(settings: GrafanaSettings, calls?: WebCalls) {
     // Slow queries can take Grafana past 512Mi. The request is below what a busy Grafana uses,
     // because a higher one would not fit on hosts that are full already.
     resources: resources("20m", "176Mi", "768Mi"),
-    command: commandOf(settings),
+    // The data source plugins are processes of their own, and need the rest of the limit.
+    goMemLimit: { factor: 0.5 },
+    // The ordinary image of the chart's Grafana. The distroless one has no shell for the command,
+    // and no /run.sh, which reads `GF_*__FILE` and `GF_INSTALL_PLUGINS` of the user's values.
+    image: { tag: "" },
+    ...commandOf(settings),
     // Otherwise Grafana's service account could read every Secret of the cluster.
     rbac: { namespaced: true },
     // Dashboards and data sources are provisioned, so there is nothing to persist.

@@ -45,25 +45,41 @@ const unusedMetrics = drop(
   "apiserver_(request_duration_seconds|request_body_size_bytes|response_sizes|watch_events_sizes|watch_list_duration_seconds|watch_cache_.+|storage_list_duration_seconds|admission_.+|flowcontrol_.+|cel_.+)_bucket|etcd_request_duration_seconds_bucket|workqueue_work_duration_seconds_bucket|kubernetes_feature_enabled",
 );
 
-/** Scrape settings for the kubelet, including cAdvisor, and for the API server. */
-export const controlPlaneTargets = {
-  kubelet: {
-    serviceMonitor: {
-      interval: "60s",
-      // The default is 10 seconds, and cAdvisor returns more series than any other target.
-      cAdvisorInterval: "60s",
-      metricRelabelings: [chartDefaults.kubelet, duplicates.kubelet],
+/**
+ * Scrape settings for the kubelet, including cAdvisor, and for the API server.
+ *
+ * @param lacksPrometheus whether the user's values turn Prometheus off. The chart then has no token
+ *   for these targets, and fails unless their `authorization` is turned off or is the user's.
+ */
+export function controlPlaneTargets(lacksPrometheus = false) {
+  const token = lacksPrometheus && { authorization: false };
+  return {
+    kubelet: {
+      serviceMonitor: {
+        ...token,
+        interval: "60s",
+        // The default is 10 seconds, and cAdvisor returns more series than any other target.
+        cAdvisorInterval: "60s",
+        metricRelabelings: [chartDefaults.kubelet, duplicates.kubelet],
+      },
     },
-  },
-  kubeApiServer: {
-    serviceMonitor: {
-      metricRelabelings: [chartDefaults.apiServer, duplicates.apiServer, unusedMetrics],
+    kubeApiServer: {
+      serviceMonitor: {
+        ...token,
+        metricRelabelings: [chartDefaults.apiServer, duplicates.apiServer, unusedMetrics],
+      },
     },
-  },
-} as const;
+  };
+}
 
-/** For targets without authentication or TLS, where Prometheus would send its token unencrypted. */
-export const withoutToken = { serviceMonitor: { bearerTokenFile: "" } } as const;
+/**
+ * Prometheus shows the control plane the token of its pod, which the kubelet renews. By default the
+ * chart would put a token that never expires into a Secret, which Grafana's sidecars may read.
+ */
+export const tokenOfThePod = {
+  controlPlaneScrapeClass: { enabled: true },
+  serviceAccount: { createTokenSecret: false },
+} as const;
 
 /**
  * PodMonitors for every release and service with a metrics port. They are part of the release that

@@ -4,7 +4,7 @@ import {
   extraScrapes,
   podMonitors,
   type ScrapedService,
-  withoutToken,
+  tokenOfThePod,
 } from "./scrapeTargets";
 import type { ChartRow } from "../../../catalogue/charts";
 import { mebibytesOf } from "../../../config/values/quantity";
@@ -60,12 +60,6 @@ export interface MonitoringSettings extends GrafanaSettings {
 /** Directory in which host scripts write metrics; see host-metrics.sh and k3s-snapshot.sh. */
 const metricsFolder = "/var/lib/bramble/metrics";
 
-/** Setting arguments replaces the chart's defaults, so these are repeated here. */
-const nodeExporterArguments = [
-  "--collector.filesystem.mount-points-exclude=^/(dev|proc|sys|run/containerd/.+|var/lib/docker/.+|var/lib/kubelet/.+)($|/)",
-  "--collector.filesystem.fs-types-exclude=^(autofs|binfmt_misc|bpf|cgroup2?|configfs|debugfs|devpts|devtmpfs|fusectl|hugetlbfs|iso9660|mqueue|nsfs|overlay|proc|procfs|pstore|rpc_pipefs|securityfs|selinuxfs|squashfs|sysfs|tracefs|erofs)$",
-] as const;
-
 /**
  * Keeps the monitoring pods running on a full disk, so that they can report it. The kubelet evicts
  * all other pods.
@@ -99,7 +93,7 @@ function nodeExporter({ ownHosts, exporterPlacement }: MonitoringSettings) {
   if (!ownHosts) return usual;
   return {
     ...usual,
-    extraArgs: [...nodeExporterArguments, `--collector.textfile.directory=${metricsFolder}`],
+    extraArgs: [`--collector.textfile.directory=${metricsFolder}`],
     extraHostVolumeMounts: [
       {
         name: "bramble-metrics",
@@ -167,16 +161,16 @@ function prometheusSpec(settings: MonitoringSettings) {
 export function monitoringValues(settings: MonitoringSettings) {
   const jobResources = resources("10m", "24Mi", "96Mi");
   return {
-    ...controlPlaneTargets,
+    ...controlPlaneTargets(settings.lacksPrometheus),
     kubeControllerManager: { enabled: false },
     kubeScheduler: { enabled: false },
     kubeProxy: { enabled: false },
     kubeEtcd:
       settings.etcdEndpoints.length === 0
         ? { enabled: false }
-        : { enabled: true, endpoints: [...settings.etcdEndpoints], ...withoutToken },
-    coreDns: withoutToken,
+        : { enabled: true, endpoints: [...settings.etcdEndpoints] },
     prometheus: {
+      ...tokenOfThePod,
       prometheusSpec: prometheusSpec(settings),
       additionalPodMonitors: podMonitors(settings.scraped, settings.scrapedServices ?? []),
     },

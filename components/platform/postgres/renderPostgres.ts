@@ -72,8 +72,8 @@ export function renderCluster(
         // A single instance cannot move, so a PodDisruptionBudget would only block draining its
         // host.
         enablePDB: instances > 1,
-        // Apps keep their connections open, so a shutdown would take the default of 3 minutes. A
-        // drain does not wait that long.
+        // Apps keep their connections open, so a shutdown always takes this long. A drain does not
+        // wait for the 3 minutes that operators before 1.31 have by default.
         smartShutdownTimeout: 15,
         resources: resources("50m", "256Mi", "512Mi"),
       },

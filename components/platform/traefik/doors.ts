@@ -30,7 +30,7 @@ export interface DoorSettings {
  * `/ping` only fails after SIGTERM, so a `preStop` hook would not help. Instead, Traefik keeps
  * accepting requests for longer than the probe needs to notice.
  *
- * @see https://github.com/metallb/metallb/blob/v0.16.1/internal/k8s/epslices/endpoint_slices.go
+ * @see https://github.com/metallb/metallb/blob/v0.16.2/internal/k8s/epslices/endpoint_slices.go
  */
 const lifeCycle = { requestAcceptGraceTimeout: "7s" };
 

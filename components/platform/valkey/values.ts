@@ -11,8 +11,8 @@ export const valkeyHost = `valkey.${charts.valkey.namespace}.svc`;
 export const valkeyUsersSecret = "valkey-users";
 
 /**
- * The volume that the chart creates. The chart's init container writes a configuration and a log
- * there, which are not data.
+ * The volume that the chart creates. The chart's init container writes a log there, and charts
+ * before 1.0 have left a configuration. Neither is data.
  */
 export const valkeyVolume: BackedUpVolume = {
   app: "valkey",
@@ -37,7 +37,7 @@ const timeoutSeconds = 5;
  * @param volume the volume, if it is backed up.
  * @see https://github.com/valkey-io/valkey-helm/blob/main/valkey/values.yaml
  */
-export function valkeyValues(requestedSize: string, rotated?: string, volume?: BackedUpVolume) {
+export function valkeyValues(size: string, rotated?: string, volume?: BackedUpVolume) {
   const awaiting = volume && renderAwaitContainer(volume, "valkey-data", volume.user);
   return {
     ...(awaiting && { extraInitContainers: [awaiting.container], extraVolumes: [awaiting.volume] }),
@@ -46,16 +46,16 @@ export function valkeyValues(requestedSize: string, rotated?: string, volume?: B
       usersExistingSecret: valkeyUsersSecret,
       aclUsers: { default: { permissions: "~* &* +@all" } },
     },
-    dataStorage: { enabled: true, requestedSize, keepPvc: true },
+    persistence: { enabled: true, size, keepOnUninstall: true },
     // Only one pod may use the volume at a time.
     deploymentStrategy: "Recreate",
     ...(rotated !== undefined && { podAnnotations: { "bramble.dev/rotated": rotated } }),
     // Without a maximum, Valkey is OOM-killed when it has too much data. The rest of the memory
     // limit is for saving.
-    valkeyConfig: "maxmemory 160mb\n",
+    extraConfig: "maxmemory 160mb\n",
     startupProbe: { timeoutSeconds },
     livenessProbe: { timeoutSeconds },
-    readinessProbe: { enabled: true, timeoutSeconds },
+    readinessProbe: { timeoutSeconds },
     resources: resources("20m", "32Mi", "256Mi"),
     initResources: resources("10m", "16Mi", "64Mi"),
   };

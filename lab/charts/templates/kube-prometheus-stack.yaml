@@ -7,6 +7,7 @@
 {{- $node := index .Values "prometheus-node-exporter" }}
 {{- $user := "{ runAsUser: 1000, runAsGroup: 2000, fsGroup: 2000, runAsNonRoot: true }" }}
 {{- $account := "/var/run/secrets/kubernetes.io/serviceaccount" }}
+{{- $class := print $name "-control-plane" }}
 
 {{/* A Service that Prometheus scrapes. Takes a list: name, namespace, job, selector, ports and more of each endpoint. */}}
 {{- define "scraped" }}
@@ -102,7 +103,8 @@ spec:
       containers:
         - name: node-exporter
           image: quay.io/prometheus/node-exporter:{{ $node.image.tag }}
-          args: {{ concat (list "--path.procfs=/host/proc" "--path.sysfs=/host/sys" "--path.rootfs=/host") $node.extraArgs | toJson }}
+          {{- $defaultArgs := list "--collector.filesystem.mount-points-exclude=^/(dev|proc|sys|run/containerd/.+|var/lib/docker/.+|var/lib/kubelet/.+)($|/)" "--collector.filesystem.fs-types-exclude=^(autofs|binfmt_misc|bpf|cgroup2?|configfs|debugfs|devpts|devtmpfs|fusectl|hugetlbfs|iso9660|mqueue|nsfs|overlay|proc|procfs|pstore|rpc_pipefs|securityfs|selinuxfs|squashfs|sysfs|tracefs|erofs)$" }}
+          args: {{ concat (list "--path.procfs=/host/proc" "--path.sysfs=/host/sys" "--path.rootfs=/host") $defaultArgs $node.extraArgs | toJson }}
           ports: [{ name: http-metrics, containerPort: 9100 }]
           readinessProbe: { httpGet: { port: 9100 } }
           livenessProbe: {{ merge (dict "httpGet" (dict "path" "/" "port" 9100)) ($node.livenessProbe | default dict) | toJson }}
@@ -160,6 +162,9 @@ spec:
   alerting: { alertmanagers: [{ namespace: {{ $here }}, name: {{ $name }}-alertmanager, port: http-web }] }
   additionalScrapeConfigs: { name: {{ $name }}-scrapes, key: scrapes.yaml }
   storage: {{ toJson .storageSpec }}
+  {{- if $.Values.prometheus.controlPlaneScrapeClass.enabled }}
+  scrapeClasses: [{ name: {{ $class }}, authorization: { type: Bearer, credentialsFile: {{ $account }}/token } }]
+  {{- end }}
   {{- $rest := omit . "image" "additionalScrapeConfigs" "storageSpec" }}
   {{- range list "podMonitor" "probe" "rule" "scrapeConfig" "serviceMonitor" }}
   {{- $key := print . "SelectorNilUsesHelmValues" }}
@@ -187,12 +192,12 @@ kind: ServiceMonitor
 metadata: { name: {{ $name }}-apiserver }
 spec:
   jobLabel: component
+  scrapeClass: {{ $class }}
   namespaceSelector: { matchNames: [default] }
   selector: { matchLabels: { component: apiserver } }
   endpoints:
     - port: https
       scheme: https
-      bearerTokenFile: {{ $account }}/token
       tlsConfig: { caFile: {{ $account }}/ca.crt, serverName: kubernetes }
       {{- toYaml .Values.kubeApiServer.serviceMonitor | nindent 6 }}
 ---
@@ -201,6 +206,7 @@ kind: ServiceMonitor
 metadata: { name: {{ $name }}-kubelet }
 spec:
   jobLabel: k8s-app
+  scrapeClass: {{ $class }}
   namespaceSelector: { matchNames: [kube-system] }
   selector: { matchLabels: { k8s-app: kubelet } }
   endpoints:
@@ -211,7 +217,6 @@ spec:
       path: {{ . }}
       interval: {{ $kubelet.interval }}
       honorLabels: true
-      bearerTokenFile: {{ $account }}/token
       tlsConfig: { insecureSkipVerify: true }
       relabelings: [{ sourceLabels: [__metrics_path__], targetLabel: metrics_path }]
       {{- if eq . "/metrics" }}

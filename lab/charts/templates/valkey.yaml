@@ -1,13 +1,26 @@
+{{- $size := (.Values.persistence).size }}
+{{- $isKept := (.Values.persistence).keepOnUninstall }}
+{{- $settings := .Values.extraConfig }}
+{{- $init := "init" }}
+{{- /* Earlier releases of Bramble ask for a chart before 1.0, which has other names. */}}
+{{- if semverCompare "<1.0.0" .Chart.Version }}
+{{- $size = .Values.dataStorage.requestedSize }}
+{{- $isKept = .Values.dataStorage.keepPvc }}
+{{- $settings = .Values.valkeyConfig }}
+{{- $init = "valkey-init" }}
+{{- else if or .Values.dataStorage .Values.valkeyConfig }}
+{{- fail "dataStorage was replaced by persistence, and valkeyConfig by extraConfig" }}
+{{- end }}
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: valkey
-  {{- if .Values.dataStorage.keepPvc }}
+  {{- if $isKept }}
   annotations: { helm.sh/resource-policy: keep }
   {{- end }}
 spec:
   accessModes: [ReadWriteOnce]
-  resources: { requests: { storage: {{ .Values.dataStorage.requestedSize }} } }
+  resources: { requests: { storage: {{ $size }} } }
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -29,9 +42,9 @@ spec:
       securityContext: { runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000 }
       initContainers:
         # That of the real chart leaves the same in the volume.
-        - name: valkey-init
+        - name: {{ $init }}
           image: docker.io/valkey/valkey:{{ .Values.image.tag }}
-          command: [sh, -c, "mkdir -p /data/conf && date >/data/init.log"]
+          command: [sh, -c, "date >/data/init.log"]
           securityContext: {{ omit (include "restricted" . | fromYaml) "runAsUser" | toJson }}
           volumeMounts: [{ name: valkey-data, mountPath: /data }]
         {{- range .Values.extraInitContainers }}
@@ -49,7 +62,7 @@ spec:
               user default on >`cat /users/default` {{ .Values.auth.aclUsers.default.permissions }}
               $SETTINGS
               END
-          env: [{ name: SETTINGS, value: {{ toJson .Values.valkeyConfig }} }]
+          env: [{ name: SETTINGS, value: {{ toJson $settings }} }]
           readinessProbe: { tcpSocket: { port: 6379 }, periodSeconds: 2 }
           resources: {{ toJson .Values.resources }}
           securityContext: {{ omit (include "restricted" . | fromYaml) "runAsUser" | toJson }}

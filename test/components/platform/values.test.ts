@@ -185,6 +185,21 @@ describe("monitoringValues", () => {
     }
   });
 
+  it("scrapes with the token of Prometheus's pod, and with none if there is no such pod", () => {
+    const { prometheus, kubelet } = monitoringValues(monitoring);
+    assert.equal(prometheus.controlPlaneScrapeClass.enabled, true);
+    assert.equal(prometheus.serviceAccount.createTokenSecret, false);
+    assert.equal(kubelet.serviceMonitor.authorization, undefined);
+    const without = monitoringValues({ ...monitoring, lacksPrometheus: true });
+    for (const { serviceMonitor } of [without.kubelet, without.kubeApiServer])
+      assert.equal(serviceMonitor.authorization, false);
+  });
+
+  it("repeats no flag that the chart gives node-exporter, which would not start", () => {
+    const exporter = monitoringValues(monitoring)["prometheus-node-exporter"];
+    assert.doesNotMatch(JSON.stringify(exporter), /--collector\.filesystem\./);
+  });
+
   it("gives Grafana room for slow queries, and asks no more of a full host", () => {
     const { requests, limits } = monitoringValues(monitoring).grafana.resources;
     assert.deepEqual([requests.memory, limits.memory], ["176Mi", "768Mi"]);

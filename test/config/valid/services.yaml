@@ -24,7 +24,7 @@ services:
     spec: { resources: { limits: { memory: 1Gi } }, postgresql: { parameters: { work_mem: 8MB } } }
     operator: { values: { replicaCount: 2 } }
   mariadb: { storage: 2Gi, version: 11.4.8, resources: { memory: 512Mi } }
-  valkey: { storage: 2Gi, version: 0.11.1 }
+  valkey: { storage: 2Gi, version: 1.1.0 }
   hydra: { host: id }
   oathkeeper:
     host: api-gateway

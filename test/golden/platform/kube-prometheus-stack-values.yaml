@@ -24,12 +24,10 @@ kubeApiServer:
 kubeControllerManager: { enabled: false }
 kubeScheduler: { enabled: false }
 kubeProxy: { enabled: false }
-kubeEtcd:
-  enabled: true
-  endpoints: [ 192.168.1.21, 192.168.1.22, 192.168.1.23 ]
-  serviceMonitor: { bearerTokenFile: "" }
-coreDns: { serviceMonitor: { bearerTokenFile: "" } }
+kubeEtcd: { enabled: true, endpoints: [ 192.168.1.21, 192.168.1.22, 192.168.1.23 ] }
 prometheus:
+  controlPlaneScrapeClass: { enabled: true }
+  serviceAccount: { createTokenSecret: false }
   prometheusSpec:
     replicas: 1
     priorityClassName: system-cluster-critical
@@ -157,7 +155,8 @@ grafana:
     analytics: { check_for_updates: false, check_for_plugin_updates: false, reporting_enabled: false }
     plugins: { preinstall_disabled: true }
   resources: { requests: { cpu: 20m, memory: 176Mi }, limits: { memory: 768Mi } }
-  command: [ env, GOMEMLIMIT=384MiB, /run.sh ]
+  goMemLimit: { factor: 0.5 }
+  image: { tag: "" }
   rbac: { namespaced: true }
   persistence: { enabled: false }
   defaultDashboardsTimezone: browser
@@ -189,10 +188,7 @@ prometheus-node-exporter:
   prometheus:
     monitor:
       relabelings: [ { action: replace, sourceLabels: [ __meta_kubernetes_pod_node_name ], targetLabel: node } ]
-  extraArgs:
-    - --collector.filesystem.mount-points-exclude=^/(dev|proc|sys|run/containerd/.+|var/lib/docker/.+|var/lib/kubelet/.+)($|/)
-    - --collector.filesystem.fs-types-exclude=^(autofs|binfmt_misc|bpf|cgroup2?|configfs|debugfs|devpts|devtmpfs|fusectl|hugetlbfs|iso9660|mqueue|nsfs|overlay|proc|procfs|pstore|rpc_pipefs|securityfs|selinuxfs|squashfs|sysfs|tracefs|erofs)$
-    - --collector.textfile.directory=/var/lib/bramble/metrics
+  extraArgs: [ --collector.textfile.directory=/var/lib/bramble/metrics ]
   extraHostVolumeMounts:
     - name: bramble-metrics
       hostPath: /var/lib/bramble/metrics

@@ -28,8 +28,9 @@
         aclUsers: { default: { permissions: ~* &* +@all } }
         enabled: true
         usersExistingSecret: valkey-users
-      dataStorage: { enabled: true, keepPvc: true, requestedSize: 2Gi }
       deploymentStrategy: Recreate
+      extraConfig: |
+        maxmemory 160mb
       extraInitContainers:
         - command:
             - sh
@@ -79,13 +80,12 @@
           name: await-valkey-data
       initResources: { limits: { memory: 64Mi }, requests: { cpu: 10m, memory: 16Mi } }
       livenessProbe: { timeoutSeconds: 5 }
+      persistence: { enabled: true, keepOnUninstall: true, size: 2Gi }
       priorityClassName: system-cluster-critical
-      readinessProbe: { enabled: true, timeoutSeconds: 5 }
+      readinessProbe: { timeoutSeconds: 5 }
       resources: { limits: { memory: 256Mi }, requests: { cpu: 20m, memory: 32Mi } }
       startupProbe: { timeoutSeconds: 5 }
-      valkeyConfig: |
-        maxmemory 160mb
-    version: 0.11.1
+    version: 1.1.0
     waitForJobs: true
 - NetworkPolicy:
     apiVersion: networking.k8s.io/v1
@@ -1834,7 +1834,7 @@
       replicaCount: 2
       resources: { limits: { memory: 200Mi }, requests: { cpu: 20m, memory: 100Mi } }
       webhook: { livenessProbe: { initialDelaySeconds: 900 }, startupProbe: { failureThreshold: 60 } }
-    version: 0.29.0
+    version: 0.30.0
     waitForJobs: true
 - NetworkPolicy:
     apiVersion: networking.k8s.io/v1

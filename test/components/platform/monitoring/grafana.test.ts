@@ -19,10 +19,10 @@ const commandWith = (grafana: object, rotated?: object) =>
 
 /** Runs the container's command, with stand-ins for Grafana's CLI and for the image's /run.sh. */
 function start(cli: string) {
-  const files = { grafana: `#!/bin/sh\n${cli}`, run: '#!/bin/sh\necho "server $GOMEMLIMIT"' };
+  const files = { grafana: `#!/bin/sh\n${cli}`, run: "#!/bin/sh\necho server" };
   return withFiles(files, (folder) => {
     for (const name of Object.keys(files)) chmodSync(join(folder, name), 0o755);
-    const [program = "", ...words] = commandWith(volume).map((word) =>
+    const [program = "", ...words] = (commandWith(volume) ?? []).map((word) =>
       word === "/run.sh" ? join(folder, "run") : word,
     );
     const env = {
@@ -37,20 +37,34 @@ function start(cli: string) {
 
 describe("Grafana with a database that outlasts its pod", () => {
   it("gets the rotated password by standard input before the server starts", async () => {
-    const { stdout, stderr } = await start('echo "$@"; cat');
+    const { stdout, stderr } = await start(
+      'echo "$@"; cat; printf "Admin password changed successfully ✔"',
+    );
     assert.equal(stderr, `${passwordIsSet}\n`);
     assert.deepEqual(stdout.trim().split("\n"), [
       "cli --homepath /home --config /grafana.ini admin reset-admin-password --password-from-stdin",
       "-n $new 'one'",
-      "server 384MiB",
+      "Admin password changed successfully ✔",
+      "server",
     ]);
   });
 
-  it("starts and says so if the password cannot be set", async () => {
-    const { stdout, stderr } = await start("exit 1");
-    assert.equal(stdout, "server 384MiB\n");
-    assert.match(stderr, /the password of admin was not set/);
-    assert.ok(!stderr.includes(passwordIsSet));
+  // Grafana's CLI exits with 0 after all but the first of these.
+  const failures = {
+    "the password is refused": "echo refused; exit 1",
+    "the user is missing": "echo 'Admin user cannot be found'",
+    "the write fails": "printf 'New Password: '",
+  };
+  for (const [cause, cli] of Object.entries(failures))
+    it(`starts and says that the password is not set if ${cause}`, async () => {
+      const { stdout, stderr } = await start(cli);
+      assert.match(stdout, /^.+\nserver\n$/);
+      assert.match(stderr, /the password of admin was not set/);
+      assert.ok(!stderr.includes(passwordIsSet));
+    });
+
+  it("runs the image that has a shell, which the chart's default lacks", () => {
+    assert.deepEqual(grafanaValues(monitoringSettings(configWith(volume), [])).image, { tag: "" });
   });
 
   it("is recognized in every form of the values", () => {
@@ -64,9 +78,8 @@ describe("Grafana with a database that outlasts its pod", () => {
   });
 
   it("is the only one whose command changes, and only after a rotation", () => {
-    const usual = ["env", "GOMEMLIMIT=384MiB", "/run.sh"];
-    assert.deepEqual(commandWith({ "grafana.ini": { database: { wal: true } } }), usual);
-    assert.deepEqual(commandWith(volume, {}), usual);
+    assert.equal(commandWith({ "grafana.ini": { database: { wal: true } } }), undefined);
+    assert.equal(commandWith(volume, {}), undefined);
   });
 
   it("causes a warning about the sessions of removed users, until their length is set", () => {

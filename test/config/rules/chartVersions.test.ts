@@ -1,0 +1,51 @@
+import assert from "node:assert/strict";
+import { charts } from "../../../catalogue/charts";
+import { problemLine } from "../../../config/problems/problems";
+import { parseConfig } from "../../../config/read/parse";
+import { checkRules } from "../../../config/rules/all";
+import { household, householdConfig, site } from "../../support/household";
+import type { Sections } from "../../support/program";
+
+const problems = (changes: Sections) => parseConfig(household(changes)).problems.map(problemLine);
+
+describe("an older version of a chart of the platform", () => {
+  it("is refused for Traefik if a request could pass gatedPaths", () => {
+    const withTraefik = (version: string, access: object) =>
+      problems({
+        platform: { traefik: { version } },
+        apps: { wiki: site("wiki", { login: "gate", ...access }) },
+      });
+    const gated = { gatedPaths: ["/admin"] };
+    assert.deepEqual(withTraefik("41.3.1", gated), [
+      "bramble:platform.traefik.version: the Traefik of chart 41.3.1 lets a malformed request pass `gatedPaths`: remove the key, or set 41.5.0 or newer",
+    ]);
+    for (const version of ["41.5.0", "41.10.0", charts.traefik.version])
+      assert.deepEqual(withTraefik(version, gated), [], version);
+    assert.deepEqual(withTraefik("41.3.1", { openPaths: ["/api"] }), []);
+  });
+
+  it("is refused for Valkey if it does not know the values for the volume", () => {
+    const withValkey = (version: string) =>
+      problems({
+        services: { valkey: { version } },
+        apps: { wiki: site("wiki", { uses: ["valkey"] }) },
+      });
+    assert.deepEqual(withValkey("0.12.1"), [
+      "bramble:services.valkey.version: chart 0.12.1 would start Valkey without its volume: remove the key, or set 1.0.0 or newer",
+    ]);
+    for (const version of ["1.0.0", charts.valkey.version])
+      assert.deepEqual(withValkey(version), [], version);
+  });
+
+  it("gets a warning for monitoring if it sends the token over HTTP", () => {
+    const warns = (version: string) =>
+      checkRules(householdConfig({ platform: { monitoring: { version } } })).warnings.some(
+        ({ path }) => path === "platform.monitoring.version",
+      );
+    assert.deepEqual(["96.9.0", charts.kubePrometheusStack.version, "100.0.0"].map(warns), [
+      true,
+      false,
+      false,
+    ]);
+  });
+});
