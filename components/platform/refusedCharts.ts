@@ -2,9 +2,9 @@ import type { Config } from "../../config/schema";
 import { type Api, read } from "../cluster/api";
 import { chartOf, installedParts } from "./parts";
 
-/** Bramble's own cluster runs the k3s of the stack file by the time the charts are installed. */
+/** A k3s release that the stack file names runs by the time the charts are installed. */
 async function kubernetesOf({ cluster, k3s }: Config, api: Api): Promise<string | undefined> {
-  if (cluster.source === "k3s") return k3s.version;
+  if (cluster.source === "k3s" && k3s.version !== undefined) return k3s.version;
   return (await read<{ gitVersion?: string }>(api, "/version"))?.gitVersion;
 }
 
