@@ -28,7 +28,7 @@ const (
 	keysSavedKey = "/keys-saved"
 	activeStage  = "reencrypt_active"
 	// The client gives up sooner than the server, which goes on without it.
-	clientPatience = 70 * time.Second
+	clientPatience = 90 * time.Second
 	reloadPatience = 120 * time.Second
 	// "K3s will reencrypt ~5 secrets per second", say its docs.
 	secretPause = 200 * time.Millisecond
@@ -92,16 +92,23 @@ func takeKeys(p paths, stored []byte, savedAt string) error {
 	return writePrivate(file, stored)
 }
 
-// noteEncryption tells the other servers of this one's keys. Without a stage, no rotation is under way.
+// noteEncryption tells the other servers of this one's keys. Without a stage, no rotation is under way:
+// as in k3s, the note then is that of the last finished one, although a restart may have left a newer key.
 func noteEncryption(ctx context.Context, client kubernetes.Interface, p paths, node, stage string) error {
 	keys, hash, err := readKeys(p)
 	if err != nil {
 		return err
 	}
-	if stage == "" && keys[0].Name == firstKeyName {
-		stage = "start"
-	} else if stage == "" {
-		stage = "reencrypt_finished"
+	if stage == "" {
+		oldest := keys[len(keys)-1]
+		content, err := encryptionConfig(oldest)
+		if err != nil {
+			return err
+		}
+		stage, hash = "reencrypt_finished", hashOf(content)
+		if oldest.Name == firstKeyName {
+			stage = "start"
+		}
 	}
 	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:"%s-%s"}}}`, encryptionKey, stage, hash)
 	_, err = client.CoreV1().Nodes().Patch(ctx, node, types.MergePatchType, patch, metav1.PatchOptions{})
@@ -149,8 +156,12 @@ func (s *supervisor) serveEncryption(w http.ResponseWriter, r *http.Request) {
 	answer(w, state, err)
 }
 
-func (s *supervisor) serveKeyRotation(w http.ResponseWriter, _ *http.Request) {
-	err := s.rotateKeys(context.Background())
+func (s *supervisor) serveKeyRotation(w http.ResponseWriter, r *http.Request) {
+	act := s.rotateKeys
+	if r.URL.Query().Has("reencrypt") {
+		act = s.forceReencryption
+	}
+	err := act(context.Background())
 	if err != nil {
 		logf("error", "secret-encrypt error ID 1: %v", err)
 		err = errors.New("secret-encrypt error ID 1")
@@ -158,8 +169,8 @@ func (s *supervisor) serveKeyRotation(w http.ResponseWriter, _ *http.Request) {
 	answer(w, nil, err)
 }
 
-// rotateKeys changes this server alone, and the datastore last. Until they restart, the other
-// servers cannot read what it has encrypted.
+// rotateKeys changes this server alone. Until they restart, the other servers cannot read what it
+// has encrypted.
 func (s *supervisor) rotateKeys(ctx context.Context) error {
 	state, err := s.encryptionState(ctx)
 	switch {
@@ -169,6 +180,8 @@ func (s *supervisor) rotateKeys(ctx context.Context) error {
 		return errors.New(state.HashError)
 	case state.Stage == activeStage:
 		return errors.New("incorrect stage: " + state.Stage)
+	case len(state.Keys) > 1:
+		return errors.New("invalid hash found on node " + s.nodeName)
 	}
 	client := s.client.Load()
 	old, _, err := readKeys(s.paths)
@@ -183,6 +196,9 @@ func (s *supervisor) rotateKeys(ctx context.Context) error {
 	if err := writeKeys(s.paths, append([]secretsKey{key}, old...)...); err != nil {
 		return err
 	}
+	if err := s.saveKeys(ctx); err != nil {
+		return err
+	}
 	for began, reloads := time.Now(), before; reloads == before; time.Sleep(5 * time.Second) {
 		if reloads, err = keyReloads(ctx, client); err != nil {
 			return err
@@ -191,15 +207,46 @@ func (s *supervisor) rotateKeys(ctx context.Context) error {
 			return errors.New("apiserver has not reloaded encryption configuration")
 		}
 	}
+	return s.reencrypt(ctx)
+}
+
+// forceReencryption answers at once, and tells only the log of a failure.
+func (s *supervisor) forceReencryption(ctx context.Context) error {
+	client := s.client.Load()
+	if client == nil {
+		return errors.New("runtime core not ready")
+	}
+	if err := noteEncryption(ctx, client, s.paths, s.nodeName, activeStage); err != nil {
+		return err
+	}
+	go func() {
+		if err := s.reencrypt(ctx); err != nil {
+			logf("error", "reencrypting: %v", err)
+		}
+	}()
+	return nil
+}
+
+// reencrypt stores every Secret with the newest key, and drops the others.
+func (s *supervisor) reencrypt(ctx context.Context) error {
+	client := s.client.Load()
+	keys, _, err := readKeys(s.paths)
+	if err != nil {
+		return err
+	}
 	if err := rewriteSecrets(ctx, client); err != nil {
 		return err
 	}
-	if err := writeKeys(s.paths, key); err != nil {
+	if err := writeKeys(s.paths, keys[0]); err != nil {
 		return err
 	}
 	if err := noteEncryption(ctx, client, s.paths, s.nodeName, ""); err != nil {
 		return err
 	}
+	return s.saveKeys(ctx)
+}
+
+func (s *supervisor) saveKeys(ctx context.Context) error {
 	shared, err := readBundle(s.paths)
 	if err != nil {
 		return err
@@ -234,7 +281,7 @@ func rewriteSecrets(ctx context.Context, client kubernetes.Interface) error {
 
 func runSecretsEncrypt(arguments []string) error {
 	verb, ctx := strings.Join(arguments, " "), context.Background()
-	if verb != "status" && verb != "rotate-keys" {
+	if verb != "status" && verb != "rotate-keys" && verb != "reencrypt --force" {
 		return fmt.Errorf("secrets-encrypt: the stand-in has no command %q", verb)
 	}
 	token, err := os.ReadFile(pathsOf(Config{}).server("token"))
@@ -244,6 +291,13 @@ func runSecretsEncrypt(arguments []string) error {
 	server, err := newRemote(ctx, ownAPI, strings.TrimSpace(string(token)), "server")
 	if err != nil {
 		return err
+	}
+	if verb == "reencrypt --force" {
+		if _, err := server.call(ctx, http.MethodPut, "/v1-k3s/encrypt/config?reencrypt", nil); err != nil {
+			return fmt.Errorf("see server log for details: %w", err)
+		}
+		fmt.Println("reencryption started")
+		return nil
 	}
 	if verb == "rotate-keys" {
 		server.client.Timeout = clientPatience

@@ -50,9 +50,13 @@ func (d *datastore) peerURL() string { return "https://" + d.address + ":2380" }
 func initialized(p paths) bool { return exists(p.etcd("member", "wal")) }
 
 // retireRemoved moves a removed member's data aside, so that the server joins anew.
-func retireRemoved(p paths) error {
+func retireRemoved(p paths, server string) error {
 	if !exists(p.etcd("tombstone")) {
 		return nil
+	}
+	if server == "" {
+		return errors.New("tombstone file has been detected but --server is empty: backup and delete " +
+			"${datadir}/server/db to create a new cluster, or set --server to rejoin the cluster")
 	}
 	logf("info", "tombstone file has been detected, removing data dir to rejoin the cluster")
 	return setAside(p)
@@ -165,7 +169,7 @@ func (d *datastore) tlsInfo(certificate, authority string) transport.TLSInfo {
 }
 
 // watchRemoval leaves the tombstone and ends, as k3s does without its etcd. systemd starts it again:
-// it then joins as a new member or, with cluster-init, begins another cluster.
+// it then joins as a new member or, without a server to join, refuses to start.
 func (d *datastore) watchRemoval() {
 	<-d.running.Server.StopNotify()
 	if d.closing.Load() {

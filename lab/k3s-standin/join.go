@@ -169,11 +169,8 @@ func completeBundle(ctx context.Context, settings settings, server string) error
 		return err
 	}
 	shared, err := readStoredBundle(settings, copied)
-	if errors.Is(err, errNoBundle) {
-		return makeBundle(p)
-	}
 	if err != nil {
-		return err
+		return fmt.Errorf("failed to reconcile with local datastore: %w", err)
 	}
 	return shared.write(p)
 }

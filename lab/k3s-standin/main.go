@@ -16,7 +16,7 @@ const usage = `bramble lab stand-in for k3s. Commands:
   dns            wait for the API, then run CoreDNS (for the pods of coredns)
   kubectl        kubectl, with /etc/rancher/k3s/k3s.yaml as the default kubeconfig
   etcd-snapshot  save | ls | delete | prune
-  secrets-encrypt  status | rotate-keys
+  secrets-encrypt  status | rotate-keys | reencrypt --force
   check-config   say whether this host could run the stand-in
   --version`
 

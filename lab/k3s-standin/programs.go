@@ -46,10 +46,20 @@ func supervise(ctx context.Context, command *exec.Cmd) error {
 	}
 	go func() {
 		if err := command.Wait(); ctx.Err() == nil {
-			exitOn(filepath.Base(command.Path), err)
+			shutDown(filepath.Base(command.Path), err)
 		}
 	}()
 	return nil
+}
+
+// checkFlags lets a program of Kubernetes parse its flags, and do nothing else.
+func checkFlags(command *exec.Cmd) error {
+	said, err := exec.Command(command.Path, append(command.Args[1:], "--help")...).CombinedOutput()
+	if _, reason, found := strings.Cut(string(said), "Error: "); err != nil && found {
+		reason, _, _ = strings.Cut(reason, "\n")
+		return errors.New(reason)
+	}
+	return err
 }
 
 func runKubectl(arguments []string) error {

@@ -90,7 +90,8 @@ func restoreSnapshot(settings settings, file string) error {
 	return writePrivate(p.etcd("name"), []byte(name))
 }
 
-var errNoBundle = errors.New("the data holds no bootstrap key: it is not of such a cluster")
+var errNoBundle = errors.New("no bootstrap data found in datastore - check server token value " +
+	"and verify datastore integrity")
 
 // readStoredBundle starts the etcd of a directory alone on loopback, as the only member from now
 // on, and opens the bundle of the cluster with the token.

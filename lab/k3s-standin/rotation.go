@@ -47,7 +47,7 @@ func (d *datastore) savePasswords(ctx context.Context) error {
 }
 
 // reconcile refuses what k3s refuses at a restart, from this member's own copy and so without
-// quorum (pkg/cluster/bootstrap.go): another token, and passwords or keys that are newer on disk.
+// quorum (pkg/cluster/bootstrap.go): no bundle, another token, and passwords or keys that are newer on disk.
 func (d *datastore) reconcile(ctx context.Context, token string, onDisk passwords) error {
 	err := d.compare(ctx, token, onDisk)
 	// etcd may still be replaying its log.
@@ -64,7 +64,10 @@ func (d *datastore) compare(ctx context.Context, token string, onDisk passwords)
 			Key: []byte(prefix), RangeEnd: []byte(clientv3.GetPrefixRangeEnd(prefix)),
 			Serializable: true,
 		})
-		if err != nil || len(found.Kvs) == 0 && prefix != keysSavedKey {
+		if err == nil && len(found.Kvs) == 0 && prefix == "/bootstrap/" {
+			return errNoBundle
+		}
+		if err != nil || len(found.Kvs) == 0 && prefix == passwordsKey {
 			return err
 		}
 		for _, pair := range found.Kvs {

@@ -63,6 +63,12 @@ func exitOn(component string, err error) {
 	os.Exit(1)
 }
 
+// shutDown ends as k3s does when a part of Kubernetes has ended (pkg/signals): without a fatal line.
+func shutDown(component string, err error) {
+	logf("error", "Shutdown request received: %q", fmt.Sprintf("%s exited: %v", component, err))
+	os.Exit(1)
+}
+
 func runServer(config Config) error {
 	settings, err := newSettings(config)
 	if err != nil {
@@ -75,7 +81,7 @@ func runServer(config Config) error {
 	p := settings.paths
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
-	if err := errors.Join(forgetReset(p), retireRemoved(p)); err != nil {
+	if err := errors.Join(forgetReset(p), retireRemoved(p, config.text("server", ""))); err != nil {
 		return err
 	}
 	restarting := initialized(p)
@@ -106,12 +112,20 @@ func runServer(config Config) error {
 		return err
 	}
 	if restarting {
-		if err := cluster.store.reconcile(ctx, settings.token, onDisk); err != nil {
+		err := cluster.store.reconcile(ctx, settings.token, onDisk)
+		// A server that joined may not have caught up yet; k3s asks the server that it joined.
+		if err != nil && (!errors.Is(err, errNoBundle) || config.text("server", "") == "") {
 			return fmt.Errorf("failed to reconcile with local datastore: %w", err)
 		}
 	}
 	if err := writeTokens(p, settings.token, agentToken); err != nil {
 		return err
+	}
+	if !restarting && config.text("server", "") == "" {
+		// k3s reads these flags once etcd runs, while it saves its bootstrap data. The flags are faster.
+		if err := checkFlags(kubernetesProgram("kube-apiserver", apiserverArguments(settings))); err != nil {
+			shutDown("apiserver", err)
+		}
 	}
 	return serveCluster(ctx, settings, super)
 }
@@ -214,7 +228,7 @@ func clientFrom(kubeconfig string) (*kubernetes.Clientset, error) {
 }
 
 func awaitAPI(ctx context.Context, client kubernetes.Interface) error {
-	for {
+	for tries := 0; ; tries++ {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -225,6 +239,9 @@ func awaitAPI(ctx context.Context, client kubernetes.Interface) error {
 		cancel()
 		if err == nil {
 			return nil
+		}
+		if tries%20 == 0 {
+			logf("info", "Polling for API server readiness: GET /readyz failed: %v", err)
 		}
 	}
 }

@@ -151,7 +151,7 @@ export const slots: readonly Slot[] = [
   of("hosts")("cluster-faults", 26, "rebuilding faults-of-a-cluster servers-that-leave", {
     formerly: ["leaving-servers", "rebuilding"],
   }),
-  of("hosts")("run-faults", 11, "faults-of-a-run"),
+  of("hosts")("run-faults", 15, "faults-of-a-run"),
   of("hosts")("going-back", 10, "going-back", {
     builds: earlierStandins,
     maySkip: [needsLaterK3s],
@@ -168,7 +168,7 @@ export const slots: readonly Slot[] = [
   of("edge")("gitops", 11, "gitops", { formerly: ["rollouts"] }),
   of("vm")("vm", 25, "host"),
   of("laptop")("laptop", 45, "laptop"),
-  of("lab")("lab", 5, "hosts standin uplink sudo downloads"),
+  of("lab")("lab", 6, "hosts standin uplink sudo downloads"),
   of("backups")("backup-jobs", 26, "fullness mariadb model places reuse sequences volumes"),
   of("backups")("repositories", 3, "repositories"),
   of("backups")("storage", 26, "storage"),

@@ -192,3 +192,16 @@ describe("faults of a run", () => {
     },
   );
 });
+
+describe("a typo in the first start of a cluster", () => {
+  it("is named, and the cluster begins once it is corrected", async () => {
+    forget(stack);
+    await blank(spare);
+    const flag = (name: string) => ({ config: { "kube-apiserver-arg": [`${name}=90s`] } });
+    const { message, log } = await failure(run({}, flag("request-timout")));
+    const reason = /k3s\.service does not serve after 15 starts: .*unknown flag: --request-timout/;
+    assert.match([message, ...log].join("\n"), reason);
+    await run({}, flag("request-timeout"));
+    assert.deepEqual(await readyNodes(spare), [`${spare}*`]);
+  });
+});

@@ -4,8 +4,8 @@ import { asRoot, converge } from "./lab";
 
 const servers = ["bramble-1", "bramble-2", "bramble-3"];
 
-/** k3s encrypts five a second, and its client waits for 70 seconds. */
-const count = 360;
+/** k3s encrypts five a second, and its client waits for 90 seconds. */
+const count = 460;
 
 const keyOf = (name: string) =>
   asRoot(name, `k3s secrets-encrypt status | awk '$1 == "*" {print $NF}'`);

@@ -37,7 +37,7 @@ async function start(name: string, unit: string): Promise<void> {
   await onHost(
     lab,
     name,
-    `sudo systemctl daemon-reload && sudo systemctl enable --now ${unit} || { sudo journalctl -u ${unit} | grep level=fatal >&2; false; }`,
+    `sudo systemctl daemon-reload && sudo systemctl enable --now ${unit} || { sudo journalctl -u ${unit} | grep -E 'level=(error|fatal)' >&2; false; }`,
   );
 }
 
@@ -83,6 +83,19 @@ describe("k3s stand-in on lab hosts", function () {
     assert.equal(line, `${createHash("sha256").update(binary).digest("hex")}  k3s\n`);
     const said = execFileSync(join(built.directory, "k3s"), ["--version"], { encoding: "utf8" });
     assert.match(said, /stand-in v1\.\d+\.\d+\+k3s0 \(upstream Kubernetes v1\.\d+\.\d+, not k3s\)/);
+  });
+
+  it("refuses for good the data of a first start that a wrong flag has ended", async () => {
+    const config = `cluster-init: true\ntoken: ${token}\n`;
+    const serve = () => onHost(lab, "bramble-1", "sudo timeout 60 k3s server 2>&1 || true");
+    install(built, "bramble-1", "server", `${config}kube-apiserver-arg: [request-timout=90s]\n`);
+    assert.match(
+      await serve(),
+      /level=error msg="Shutdown request .*unknown flag: --request-timout/,
+    );
+    install(built, "bramble-1", "server", config);
+    assert.match(await serve(), /level=fatal .*no bootstrap data found in datastore/);
+    await onHost(lab, "bramble-1", "sudo rm -r /var/lib/rancher/k3s/server/db/etcd");
   });
 
   it("joins servers as voters and agents as nodes, and refuses a wrong token", async () => {
@@ -160,6 +173,30 @@ describe("k3s stand-in on lab hosts", function () {
     await start("bramble-1", "k3s");
     assert.notEqual(await cachedCertificate(), before);
     assert.doesNotMatch(await kubectl("get namespaces"), /too-late/);
+  });
+
+  it("keeps both keys of Secrets over a restart during their rotation, and finishes only by force", async () => {
+    const encrypt = (verb: string) =>
+      onHost(lab, "bramble-1", `sudo k3s secrets-encrypt ${verb} 2>&1 || true`);
+    const keys = (status: string) => status.match(/AES-CBC/g)?.length;
+    await onHost(
+      lab,
+      "bramble-1",
+      `sudo systemd-run k3s secrets-encrypt rotate-keys
+       until [ "$(sudo k3s secrets-encrypt status | grep -c AES-CBC)" = 2 ]; do sleep 0.2; done
+       sudo systemctl restart k3s`,
+    );
+    await eventually(
+      () => encrypt("status"),
+      (status) => status.includes("Stage: start"),
+    );
+    assert.equal(keys(await encrypt("status")), 2);
+    assert.match(await encrypt("rotate-keys"), /error ID/);
+    assert.match(await encrypt("reencrypt --force"), /reencryption started/);
+    await eventually(
+      () => encrypt("status"),
+      (status) => status.includes("reencrypt_finished") && keys(status) === 1,
+    );
   });
 
   it("lets a rebuilt server join only when its old node password is gone", async () => {
