@@ -70,11 +70,18 @@ const freshQbittorrent = (complete: string): string =>
  */
 const banSeconds = 60;
 
+/**
+ * The number of the migration that moves qBittorrent's settings for its web page.
+ *
+ * @see https://github.com/qbittorrent/qBittorrent/blob/release-5.3.2/src/app/upgrade.cpp
+ */
+const webUiMigration = 11;
+
 /** qBittorrent.conf with the password's hash. One that fits is kept, salt and all. */
 export function qbittorrentSettings({ text, secret, complete }: SettingsInput): string {
   const before = text ?? freshQbittorrent(complete);
   // Version 5.3 moves these keys to a section of their own, once, and then reads them only there.
-  const isMoved = iniValue(before, "WebUI", "Port") !== undefined;
+  const isMoved = Number(iniValue(before, "Meta", "MigrationVersion")) >= webUiMigration;
   const [section, prefix] = isMoved ? ["WebUI", ""] : ["Preferences", "WebUI\\"];
   const [userKey, hashKey] = [`${prefix}Username`, `${prefix}Password_PBKDF2`];
   const stored = iniValue(before, section, hashKey) ?? "";

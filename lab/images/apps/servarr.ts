@@ -290,7 +290,8 @@ export async function startServarr(options: ServarrOptions): Promise<FakeServarr
       if (before !== undefined) await record(list, before, isError(wrong));
       return wrong;
     };
-    if (id === "test") return (await test()) ?? { body: {} };
+    if (id === "test")
+      return (await test()) ?? (name === "radarr" ? { status: 204 } : { body: {} });
     if (isDeepStrictEqual(before, entry)) return { status: 202, body: {} };
     const forced = asked.query.get("forceSave") === "true";
     // Force skips the test of a changed entry. Of a new entry's test it skips only the warnings.

@@ -118,6 +118,21 @@ describe("settings files of the apps", () => {
       const changed = text("qBittorrent/qBittorrent.conf").split("\n");
       assert.equal(before.split("\n").filter((line) => !changed.includes(line)).length, 1);
     });
+
+    it("changes the hash where version 5.3 has moved it, which writes no port if that is 8080", () => {
+      const name = "qBittorrent/qBittorrent.conf";
+      prepare("qbittorrent", folder, spec, "first");
+      const hash = qbittorrentHash("first");
+      writeFileSync(
+        file(name),
+        `[Meta]\nMigrationVersion=12\n\n[WebUI]\nPassword_PBKDF2=${hash}\n`,
+      );
+      assert.match(prepare("qbittorrent", folder, spec, "first"), /is as declared$/);
+      prepare("qbittorrent", folder, spec, "second");
+      assert.ok(
+        isQbittorrentHash(iniValue(text(name), "WebUI", "Password_PBKDF2") ?? "", "second"),
+      );
+    });
   });
 
   describe("Overseerr", () => {
