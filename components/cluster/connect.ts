@@ -92,6 +92,24 @@ export async function compare(
 }
 
 /**
+ * Waits until the API serves its OpenAPI schema. The provider asks for that once, for 32 seconds, and
+ * takes a failure for a cluster that is gone for the whole run. A new server builds the schema at the
+ * first request, which is slow on a busy Pi, and answers later requests from its cache.
+ *
+ * @see https://github.com/pulumi/pulumi-kubernetes/blob/v4.35.2/provider/pkg/provider/provider.go
+ *   (Configure)
+ */
+export async function awaitSchema(
+  api: Api | undefined,
+  run: Pick<Outside, "isPreview" | "recorded">,
+): Promise<void> {
+  if (run.isPreview || run.recorded("pulumi:providers:kubernetes", providerName)) return;
+  await api?.("/openapi/v2").catch((error: unknown) => {
+    throw runError(`the cluster's schema was not read, because ${(error as Error).message}`);
+  });
+}
+
+/**
  * The Kubernetes provider of a cluster.
  *
  * Its cluster identifier is fixed: an unknown kubeconfig would otherwise replace the provider and
@@ -129,6 +147,7 @@ export function connect(
       (await Promise.all(dependsOn.map(hasSucceeded))).every(Boolean);
     await compare(reached, hosts, comparisons, readiness, checked);
     await comparisons.beforeChanges?.(readiness);
+    await awaitSchema(reached, readiness.outside);
     // Without the state, Bramble cannot tell its own objects from those of others. Upserts then
     // stay off, and the provider refuses to create any object that exists.
     return comparisons.resumption && true;

@@ -52,7 +52,7 @@ export const claims: Readonly<Record<string, string>> = {
   "components/backup/Snapshots": snapshots,
   "components/capacity/": "plans",
   "components/cluster/": "stories commands slow-api existing core",
-  "components/cluster/resume/": "interruptions stories edits",
+  "components/cluster/resume/": "first-install interruptions stories edits",
   "components/cluster/rollout/": "stories edits updates home-dns",
   "components/dataChecks/": "stories replica lost-data existing",
   "components/engine/": "programs keys stories interruptions core",

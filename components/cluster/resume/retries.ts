@@ -4,7 +4,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { type Outside, valueOf } from "../../engine/outside";
 import { type Inputs, releaseType } from "../../engine/past";
 import { transientIn } from "../goErrors";
-import { apiPatience } from "../patience.ts";
+import { apiPatience, Transient } from "../patience.ts";
 import { patience } from "../rollout/pods";
 import { type Clock, realClock } from "../waiting";
 import { immutableFieldFix } from "./immutableFields";
@@ -19,6 +19,19 @@ export const retryHookName = "retry; to see the cause, run again with --run-prog
 
 /** Kubernetes waits up to five minutes before it restarts the crashed pod of a webhook. */
 const webhookPatience = patience.away + apiPatience;
+
+/**
+ * The passing fault in an error. Helm waits one minute for the API to accept a chart's CRDs, and then
+ * reports nothing but the deadline. The timeout of a hook names that hook.
+ *
+ * @see https://github.com/helm/helm/blob/v3.18.6/pkg/action/install.go (installCRDs)
+ */
+function faultIn(error: string, { type, failedOperation }: pulumi.ErrorHookArgs) {
+  const isInstall = type === releaseType && failedOperation === "create";
+  return isInstall && /(^|desc = )context deadline exceeded\s*$/.test(error)
+    ? new Transient("the chart's CRDs are not ready after a minute")
+    : transientIn(error);
+}
 
 /**
  * Whether the provider has reported an install as half done. The engine then repeats the step as an
@@ -78,7 +91,7 @@ export function retrying(
       await outside.announce(left, "error");
       return false;
     }
-    const fault = transientIn(newest);
+    const fault = faultIn(newest, step);
     if (fault === undefined) {
       const release = step.type === releaseType ? await valueOf(step.newInputs) : undefined;
       const fix = release && immutableFieldFix(newest, release);

@@ -165,6 +165,13 @@ describe("a step of the provider or of Helm that fails", () => {
       );
     });
 
+    it("repeats an install whose CRDs took too long, but not one whose hook did", async () => {
+      const late = "context deadline exceeded";
+      assert.deepEqual((await decided("create", [late], {})).repeats, [true]);
+      const ofHook = halfDone(`failed post-install: ${late}`);
+      assert.deepEqual((await decided("create", [ofHook], {})).repeats, [false]);
+    });
+
     it("upgrades if each hook has run, runs in an upgrade too, or only checks", async () => {
       const hooks = [
         { name: "keys", events: ["pre-install"], last_run: { phase: "Succeeded" } },

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import type { Outside } from "../../../../../components/engine/outside";
 import { run } from "../../../../../components/shared/run";
-import { compare, isFirstPreview } from "../../../../../components/cluster/connect";
+import { awaitSchema, compare, isFirstPreview } from "../../../../../components/cluster/connect";
+import { patient, Transient } from "../../../../../components/cluster/patience";
+import { steppingClock } from "../../../../support/clock";
 import { projectDirectory } from "../../../../../operations/lib/ownPackage";
 
 const api = () => Promise.resolve(undefined);
@@ -37,6 +39,30 @@ describe("the guard of the volumes", () => {
   it("says in a preview that it could not look", async () => {
     const [warning = ""] = await compared(true, away, away);
     assert.match(warning, /volumes .* were not checked, because connection refused$/);
+  });
+});
+
+describe("the wait for the cluster's schema", () => {
+  const run = (isPreview: boolean, isRecorded: boolean) => ({
+    isPreview,
+    recorded: (type: string) => (isRecorded ? { urn: "provider", type } : undefined),
+  });
+
+  it("outlasts a slow answer before the provider first starts, and asks in no other run", async () => {
+    const limits: number[] = [];
+    const clock = steppingClock();
+    const slowApi = patient(
+      (_path, _method, _body, seconds) =>
+        limits.push(seconds) < 3
+          ? Promise.reject(new Transient("no answer"))
+          : Promise.resolve("{}"),
+      { clock, tell: () => undefined },
+    );
+    await awaitSchema(slowApi, run(true, false));
+    await awaitSchema(slowApi, run(false, true));
+    assert.equal(limits.length, 0);
+    await awaitSchema(slowApi, run(false, false));
+    assert.equal(limits.length, 3);
   });
 });
 
