@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
+import { printFailuresPlainly } from "./failures";
 import { type Past, readPast, type Recorded } from "./past";
 import { requireEngineVersion } from "./version";
 import { engineAddress, engineRun } from "./sdk";
@@ -18,6 +19,8 @@ export class Outside {
   private readonly warned = new Set<string>();
   private readonly sequels = new Map<string, Promise<void>>();
   private hasHookFailed = false;
+  /** The error of the first hook that has failed. Later ones may only follow from it. */
+  private cause: string | undefined;
   private earlier: { readonly past?: Past } | undefined;
 
   /** What earlier runs have recorded; undefined, with a warning, if that cannot be read. */
@@ -42,7 +45,11 @@ export class Outside {
       try {
         await work(step);
       } catch (error) {
+        const cause = (this.cause ??= error instanceof Error ? error.message : String(error));
         await this.finishWork();
+        // The CLI prints the messages of the stack and those of this resource in a random order. With
+        // the cause at the end of both, the stack's warnings cannot push it off the screen.
+        await this.announce(cause, "error");
         throw error;
       }
     };
@@ -130,6 +137,7 @@ const runs = new WeakMap<object, Outside>();
 function beginRun(): Outside {
   const address = engineAddress();
   if (address) requireEngineVersion(address);
+  printFailuresPlainly();
   return new Outside();
 }
 

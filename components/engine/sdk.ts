@@ -1,6 +1,7 @@
 // All that Bramble relies on in the Pulumi SDK beyond its public API. After an update of the SDK,
 // test/components/engine/sdk.test.ts shows which of these assumptions no longer hold.
 import type { runtime } from "@pulumi/pulumi";
+import { isGrpcError } from "@pulumi/pulumi/errors";
 import { ResourceMonitorClient } from "@pulumi/pulumi/proto/resource_grpc_pb";
 import { isConfigSecret } from "@pulumi/pulumi/runtime/config";
 import { leakedPromises } from "@pulumi/pulumi/runtime/debuggable";
@@ -39,6 +40,19 @@ export function engineRun(): object | undefined {
 }
 
 export const engineAddress = (): string | undefined => getStore?.().settings.options.engineAddr;
+
+/** Whether a call of the SDK has failed because the engine, or the SDK after it, has hung up. */
+export const isFromEndedRun = (error: Error): boolean =>
+  (isGrpcError(error) || error.message === "Channel has been shut down") &&
+  /[\\/]@pulumi[\\/]/.test(error.stack ?? "");
+
+/** Makes the SDK fail the program for an error without printing it, as the engine can ask for. */
+export function markAsReported(error: Error): void {
+  const key = "pulumi-error-already-reported";
+  const { metadata } = error as { metadata?: { set(key: string, value: string): void } };
+  if (metadata) metadata.set(key, "true");
+  else Reflect.set(error, "metadata", new Map([[key, "true"]]));
+}
 
 /** The arguments and variables with which Node asks an engine for its version, and prints a refusal. */
 export function versionQuestion(address: string, range: string) {

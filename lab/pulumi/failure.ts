@@ -1,19 +1,39 @@
-/** The errors in Pulumi's closing summary, each once, without Pulumi's own words around them. */
-function errorsIn(output: string): string[] {
-  const summary = output.split(/^Diagnostics:$/m).at(-1) ?? "";
-  const errors = summary
-    .split(/^(?= *(?:error|warning): | {2}\S+ \(.*\):$|(?:Resources|Outputs):$)/m)
-    .filter((part) => /^ *error: /.test(part))
+/** What the SDK prints if its calls fail because the run has ended. */
+const lostMessages = /^ *failed to deliver log message\.[^]*?message severity: \w+/gm;
+const endedCall = /^[^\n]*(?:\b14 UNAVAILABLE|\b1 CANCELLED|Resource monitor is terminating)/;
+
+/** The CLI ends the error of a step with the lines of code that have made its resource. */
+const sourceLines = /\n *\n(?: {9,}\S[^\n]*:\d+\b| +┌─ )[^]*/;
+
+const pulumisWords =
+  /^ *error: (?:update failed: )?(?:step .*? failed: )?(?:\w+ hook ".*?" failed: )?(?:1 error occurred:\s+\* )?/;
+
+/** The errors of one resource in the summary, without Pulumi's own words around them. */
+function errorsOf(block: string): string[] {
+  return block
+    .replace(lostMessages, "")
+    .split(/^(?= *(?:error|warning): )/m)
+    .filter((part) => /^ *error: /.test(part) && !endedCall.test(part))
     .map((part) =>
       part
-        .replace(
-          /^ *error: (?:update failed: )?(?:step .*? failed: )?(?:\w+ hook ".*?" failed: )?/,
-          "",
-        )
+        .replace(sourceLines, "")
+        .replace(pulumisWords, "")
+        .replaceAll(/rpc error: code = \w+ desc = /g, "")
         .replaceAll(/^ {4}/gm, "")
         .trim(),
-    );
-  return [...new Set(errors)].filter((text) => text !== "update failed");
+    )
+    .filter((text) => !/^update failed$/m.test(text));
+}
+
+/**
+ * The errors in Pulumi's closing summary, each once. The CLI lists the resources in a random order.
+ * Here the stack comes last, because Bramble logs the next step there.
+ */
+function errorsIn(output: string): string[] {
+  const summary = output.split(/^Diagnostics:$/m).at(-1) ?? "";
+  const blocks = summary.split(/^(?= {2}\S+ \(.*\):$|(?:Resources|Outputs):$)/m);
+  const isOfStack = (block: string) => Number(block.startsWith("  pulumi:pulumi:Stack "));
+  return [...new Set(blocks.sort((a, b) => isOfStack(a) - isOfStack(b)).flatMap(errorsOf))];
 }
 
 /** What `lab up` prints when `pulumi up` has failed. `log` is the file with the whole output. */

@@ -27,6 +27,34 @@ describe("the report of a failed `lab up`", () => {
     ]);
   });
 
+  it("ends with the next step, without traces of gRPC or lines of Bramble's code", () => {
+    const noisy = `Diagnostics:
+  pulumi:pulumi:Stack (bramble-local):
+    failed to deliver log message.
+    error: Error: Channel has been shut down
+    original message: waiting for apps/notes
+     message severity: info
+
+    error: a call of the Kubernetes API has failed (EOF): it is safe to run pulumi up again
+    error: Error: 14 UNAVAILABLE: No connection established
+        at callErrorFromStatus (/bramble/node_modules/@grpc/grpc-js/src/call.ts:84:17)
+    error: update failed
+
+  kubernetes:helm.sh/v3:Release (traefik):
+    error: 1 error occurred:
+    \t* rpc error: code = Unknown desc = Get "https://pi:6443/version": EOF
+    
+         index.js:2  module.exports = require("/bramble/index.ts");
+         @bramble-k3s/bramble — /bramble/components/helm/ChartRelease.ts:205
+
+Resources:
+`;
+    assert.deepEqual(failureReport(noisy, "up.log").split("\n").slice(0, -1), [
+      'pulumi up has failed: Get "https://pi:6443/version": EOF',
+      "a call of the Kubernetes API has failed (EOF): it is safe to run pulumi up again",
+    ]);
+  });
+
   it("has the last words of a Pulumi that has ended without an error", () => {
     assert.match(
       failureReport("Killed\n", "up.log"),

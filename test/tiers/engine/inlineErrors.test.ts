@@ -56,6 +56,7 @@ describe("an inline run with an error, with the Pulumi CLI", () => {
   for (const [command, options] of [
     ["up", { target }],
     ["preview", { target }],
+    ["up", { continueOnError: true }],
   ] as const) {
     it(`ends with the reason and deletes nothing: ${command} {${Object.keys(options).join()}}`, async () => {
       assert.match(await inline(command, options, "input"), /error: .*no input/);
