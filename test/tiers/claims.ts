@@ -127,6 +127,7 @@ export const claims: Readonly<Record<string, string>> = {
   "operations/apps/update/": "registry homelab",
   "operations/apps/whileStopped": restores,
   "operations/benchmark/": "host-scripts",
+  "operations/cluster/keepVersion": "servers everything",
   "operations/cluster/adopt/": "plans servers runbooks",
   "operations/cluster/backup/": "adoption snapshots",
   "operations/cluster/drill/": "cluster-faults host-scripts",

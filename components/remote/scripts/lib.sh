@@ -363,9 +363,10 @@ machine_arch() {
   esac
 }
 
-# The release of the installed k3s, or of another binary. Usage: k3s_version [BINARY]
+# The release of the installed k3s, or of another binary. k3s prints the name of its file first.
+# Usage: k3s_version [BINARY]
 # shellcheck disable=SC2120 # k3s-install.sh names a binary
-k3s_version() { "${1:-/usr/local/bin/k3s}" --version 2>/dev/null | awk 'NR == 1 && match($0, /v[0-9][^ ]*/) {print substr($0, RSTART, RLENGTH)}'; }
+k3s_version() { "${1:-/usr/local/bin/k3s}" --version 2>/dev/null | awk 'NR == 1 && match($0, / v[0-9][^ ]*/) {print substr($0, RSTART + 1, RLENGTH - 1)}'; }
 
 # Mount point and kind of the disk under a path: sd, ssd, hdd or virtual.
 disk_kind() {

@@ -19,7 +19,7 @@ export const background = (command: string) => `(${command}) </dev/null >/dev/nu
 const program = `#!/bin/bash
 [ ! -e /run/k3s-cases ] || eval "case \\"\\$*\\" in $(cat /run/k3s-cases) esac"
 case "$*" in
-  --version) echo "k3s version ${version} (0123abcd)" ;;
+  --version) echo "\${0##*/} version ${version} (0123abcd)" ;;
   "etcd-snapshot save --name "*)
     mkdir -p ${dataFolder}/server/db/snapshots
     etcdctl snapshot save "${dataFolder}/server/db/snapshots/$4-pi-1-$(date +%s%N)" ;;
