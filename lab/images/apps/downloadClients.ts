@@ -62,7 +62,8 @@ export async function startSabnzbd(world: World, place: Place = {}) {
   const page = () => ({ Categories: categories.map((row) => String(row["name"])) });
   const answer = async (asked: AppRequest, write: () => void): Promise<AppResponse> => {
     const { path, form, query } = asked;
-    if (path === "/login/") {
+    if (path === "/login/") return { status: 307, headers: { Location: "/login" } };
+    if (path === "/login") {
       const same = ["username", "password"].every((key) => form.get(key) === misc[key]);
       return same ? { status: 303, headers: { Location: "/sabnzbd/" } } : { body: "<html>" };
     }

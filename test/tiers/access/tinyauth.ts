@@ -1,4 +1,4 @@
-// STAND-IN for tinyauth 5.1.3, which is in no registry. It follows `proxy_controller.go`,
+// STAND-IN for tinyauth 5.2.0, which is in no registry. It follows `proxy_controller.go`,
 // `context_middleware.go` and `access_controls_*.go` for local users and rules by name. It has no
 // pages, no OIDC and no lock after wrong passwords.
 import { randomUUID } from "node:crypto";
@@ -11,8 +11,12 @@ type Variables = Readonly<Record<string, string | undefined>>;
 const understood =
   /^TINYAUTH_(APPS_[A-Z\d-]+_(CONFIG_DOMAIN|USERS_ALLOW)|AUTH_(USERS|ACLS_POLICY|SECURECOOKIE))$/;
 
-/** Brackets stay, so that such a name matches no rule: Go's URL parser refuses it. */
-const plain = (host: string) => host.toLowerCase().replace(/:\d*$/, "").replace(/\.$/, "");
+/** As in Go's `SplitHostPort`, brackets go only with a port. Otherwise the name matches no rule. */
+const plain = (host: string) =>
+  host
+    .toLowerCase()
+    .replace(/^\[(.*)\]:[^:]*$|:[^:]*$/, "$1")
+    .replace(/\.+$/, "");
 
 function isAllowed(variables: Variables, host: string, user: string): boolean {
   const apps = Object.keys(variables).flatMap(
