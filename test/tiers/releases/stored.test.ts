@@ -82,11 +82,24 @@ for (const archive of readdirSync(storedReleases)) {
 
     // The release after 3d67fa1 gave each app the container that waits for its data.
     if (commit !== "3d67fa1") {
-      it("restarts no app", () => {
-        for (const app of ["diary", "guestbook", "radarr"]) {
+      it("changes nothing in the pod of an app but the images that Bramble pins", () => {
+        const pinned = {
+          // It has no volume, and so no container that waits for data.
+          guestbook: /^$/,
+          diary: /\.initContainers\[0\]\.image$/,
+          radarr: /\.image$|app\.kubernetes\.io\/version/,
+        };
+        for (const [app, paths] of Object.entries(pinned)) {
           const { op, detailedDiff } = stepOf(`:Deployment::${app}`);
           assert.match(op, /^(same|update)$/, app);
-          assert.doesNotMatch(Object.keys(detailedDiff ?? {}).join(), /spec\.template/, app);
+          const changed = Object.keys(detailedDiff ?? {}).filter((path) =>
+            path.startsWith("spec.template"),
+          );
+          assert.deepEqual(
+            changed.filter((path) => !paths.test(path)),
+            [],
+            `${app}: ${changed.join(", ")}`,
+          );
         }
       });
     }
