@@ -83,10 +83,12 @@ export const images = {
     repository: "ghcr.io/tinyauthapp/tinyauth",
     tag: "v5.2.0",
   },
+  // It stays at 0.19: with one damaged snapshot file, as a power cut can leave, `restic snapshots` of
+  // 0.20 fails instead of listing the others. That would stop all backups and restores there.
   restic: {
     // renovate: datasource=docker depName=docker.io/restic/restic
     repository: "docker.io/restic/restic",
-    tag: "0.20.0",
+    tag: "0.19.1",
   },
   // Copies SQLite databases with the backup API in Python's standard library.
   python: {

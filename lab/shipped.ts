@@ -13,8 +13,7 @@ import { fullOutputOf } from "./programs";
  * conda-forge nor Debian has a version, the row has the nearest one.
  */
 export const shipped = {
-  // The image has OpenSSH 10.3.
-  restic: { release: "0.20", programs: { restic: "0.20", jq: "1.8", ssh: "10.5" } },
+  restic: { release: "0.19", programs: { restic: "0.19", jq: "1.8", ssh: "10.5" } },
   python: { release: "3.15-alpine3.25", programs: { python: "3.15", sqlite: "3.54" } },
   // Debian has the BusyBox of restic's image. This image and that of Python have 1.38.
   busybox: { release: "1.38", programs: { busybox: "1.37" } },

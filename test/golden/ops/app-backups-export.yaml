@@ -7,7 +7,7 @@ volume:
       app.kubernetes.io/name: app-backups
       app.kubernetes.io/component: backup
       app.kubernetes.io/part-of: app-backups
-      app.kubernetes.io/version: 0.20.0
+      app.kubernetes.io/version: 0.19.1
       app.kubernetes.io/managed-by: pulumi
     annotations: { description: Where the apps' configurations are copied to }
   spec:
@@ -28,7 +28,7 @@ claim:
       app.kubernetes.io/name: app-backups
       app.kubernetes.io/component: backup
       app.kubernetes.io/part-of: app-backups
-      app.kubernetes.io/version: 0.20.0
+      app.kubernetes.io/version: 0.19.1
       app.kubernetes.io/managed-by: pulumi
     annotations: { description: Where the apps' configurations are copied to, pulumi.com/skipAwait: "true" }
   spec:

@@ -7,7 +7,7 @@
       app.kubernetes.io/name: backup-notes-data
       app.kubernetes.io/component: backup
       app.kubernetes.io/part-of: app-backups
-      app.kubernetes.io/version: 0.20.0
+      app.kubernetes.io/version: 0.19.1
       app.kubernetes.io/managed-by: pulumi
       bramble.dev/format: "3"
     annotations:
@@ -28,7 +28,7 @@
           app.kubernetes.io/name: backup-notes-data
           app.kubernetes.io/component: backup
           app.kubernetes.io/part-of: app-backups
-          app.kubernetes.io/version: 0.20.0
+          app.kubernetes.io/version: 0.19.1
           app.kubernetes.io/managed-by: pulumi
       spec:
         backoffLimit: 2
@@ -40,7 +40,7 @@
               app.kubernetes.io/name: backup-notes-data
               app.kubernetes.io/component: backup
               app.kubernetes.io/part-of: app-backups
-              app.kubernetes.io/version: 0.20.0
+              app.kubernetes.io/version: 0.19.1
               app.kubernetes.io/managed-by: pulumi
           spec:
             serviceAccountName: app-backups
@@ -67,7 +67,7 @@
                   - { name: tmp, mountPath: /tmp }
             containers:
               - name: restic
-                image: docker.io/restic/restic:0.20.0
+                image: docker.io/restic/restic:0.19.1
                 imagePullPolicy: IfNotPresent
                 command: [ sh, /scripts/restic.sh ]
                 env:
@@ -129,7 +129,7 @@
       app.kubernetes.io/name: backup-notes
       app.kubernetes.io/component: backup
       app.kubernetes.io/part-of: app-backups
-      app.kubernetes.io/version: 0.20.0
+      app.kubernetes.io/version: 0.19.1
       app.kubernetes.io/managed-by: pulumi
       bramble.dev/format: "3"
     annotations:
@@ -149,7 +149,7 @@
           app.kubernetes.io/name: backup-notes
           app.kubernetes.io/component: backup
           app.kubernetes.io/part-of: app-backups
-          app.kubernetes.io/version: 0.20.0
+          app.kubernetes.io/version: 0.19.1
           app.kubernetes.io/managed-by: pulumi
       spec:
         backoffLimit: 2
@@ -161,7 +161,7 @@
               app.kubernetes.io/name: backup-notes
               app.kubernetes.io/component: backup
               app.kubernetes.io/part-of: app-backups
-              app.kubernetes.io/version: 0.20.0
+              app.kubernetes.io/version: 0.19.1
               app.kubernetes.io/managed-by: pulumi
           spec:
             serviceAccountName: app-backups
@@ -201,7 +201,7 @@
                   - { name: tmp, mountPath: /tmp }
             containers:
               - name: restic
-                image: docker.io/restic/restic:0.20.0
+                image: docker.io/restic/restic:0.19.1
                 imagePullPolicy: IfNotPresent
                 command: [ sh, /scripts/restic.sh ]
                 env:

@@ -7,7 +7,7 @@
       app.kubernetes.io/name: app-backups
       app.kubernetes.io/component: backup
       app.kubernetes.io/part-of: app-backups
-      app.kubernetes.io/version: 0.20.0
+      app.kubernetes.io/version: 0.19.1
       app.kubernetes.io/managed-by: pulumi
     annotations: { description: Copies of the apps' configurations }
   automountServiceAccountToken: false
@@ -20,7 +20,7 @@
       app.kubernetes.io/name: app-backups
       app.kubernetes.io/component: backup
       app.kubernetes.io/part-of: app-backups
-      app.kubernetes.io/version: 0.20.0
+      app.kubernetes.io/version: 0.19.1
       app.kubernetes.io/managed-by: pulumi
     annotations: { description: Lets copies out to where they are kept }
   spec:
@@ -39,7 +39,7 @@
       app.kubernetes.io/name: backup-prowlarr
       app.kubernetes.io/component: backup
       app.kubernetes.io/part-of: app-backups
-      app.kubernetes.io/version: 0.20.0
+      app.kubernetes.io/version: 0.19.1
       app.kubernetes.io/managed-by: pulumi
       bramble.dev/format: "3"
     annotations:
@@ -59,7 +59,7 @@
           app.kubernetes.io/name: backup-prowlarr
           app.kubernetes.io/component: backup
           app.kubernetes.io/part-of: app-backups
-          app.kubernetes.io/version: 0.20.0
+          app.kubernetes.io/version: 0.19.1
           app.kubernetes.io/managed-by: pulumi
       spec:
         backoffLimit: 2
@@ -71,7 +71,7 @@
               app.kubernetes.io/name: backup-prowlarr
               app.kubernetes.io/component: backup
               app.kubernetes.io/part-of: app-backups
-              app.kubernetes.io/version: 0.20.0
+              app.kubernetes.io/version: 0.19.1
               app.kubernetes.io/managed-by: pulumi
           spec:
             serviceAccountName: app-backups
@@ -104,7 +104,7 @@
                   - { name: tmp, mountPath: /tmp }
             containers:
               - name: restic
-                image: docker.io/restic/restic:0.20.0
+                image: docker.io/restic/restic:0.19.1
                 imagePullPolicy: IfNotPresent
                 command: [ sh, /scripts/restic.sh ]
                 env:
@@ -179,7 +179,7 @@
       app.kubernetes.io/name: app-configs-verify
       app.kubernetes.io/component: backup
       app.kubernetes.io/part-of: app-backups
-      app.kubernetes.io/version: 0.20.0
+      app.kubernetes.io/version: 0.19.1
       app.kubernetes.io/managed-by: pulumi
       bramble.dev/format: "3"
     annotations: { description: Restores the newest backups for a trial, bramble.dev/destination: 790b68607c45 }
@@ -196,7 +196,7 @@
           app.kubernetes.io/name: app-configs-verify
           app.kubernetes.io/component: backup
           app.kubernetes.io/part-of: app-backups
-          app.kubernetes.io/version: 0.20.0
+          app.kubernetes.io/version: 0.19.1
           app.kubernetes.io/managed-by: pulumi
       spec:
         backoffLimit: 2
@@ -208,7 +208,7 @@
               app.kubernetes.io/name: app-configs-verify
               app.kubernetes.io/component: backup
               app.kubernetes.io/part-of: app-backups
-              app.kubernetes.io/version: 0.20.0
+              app.kubernetes.io/version: 0.19.1
               app.kubernetes.io/managed-by: pulumi
           spec:
             serviceAccountName: app-backups
@@ -225,7 +225,7 @@
               seccompProfile: { type: RuntimeDefault }
             initContainers:
               - name: restic
-                image: docker.io/restic/restic:0.20.0
+                image: docker.io/restic/restic:0.19.1
                 imagePullPolicy: IfNotPresent
                 command: [ sh, /scripts/restic.sh ]
                 env:

@@ -161,7 +161,7 @@
         app.kubernetes.io/managed-by: pulumi
         app.kubernetes.io/name: app-configs-verify
         app.kubernetes.io/part-of: app-backups
-        app.kubernetes.io/version: 0.20.0
+        app.kubernetes.io/version: 0.19.1
         bramble.dev/format: "3"
       name: app-configs-verify
       namespace: postgres
@@ -175,7 +175,7 @@
             app.kubernetes.io/managed-by: pulumi
             app.kubernetes.io/name: app-configs-verify
             app.kubernetes.io/part-of: app-backups
-            app.kubernetes.io/version: 0.20.0
+            app.kubernetes.io/version: 0.19.1
         spec:
           activeDeadlineSeconds: 7776000
           backoffLimit: 2
@@ -186,7 +186,7 @@
                 app.kubernetes.io/managed-by: pulumi
                 app.kubernetes.io/name: app-configs-verify
                 app.kubernetes.io/part-of: app-backups
-                app.kubernetes.io/version: 0.20.0
+                app.kubernetes.io/version: 0.19.1
             spec:
               automountServiceAccountToken: false
               containers:
@@ -230,7 +230,7 @@
                     - { name: GOMEMLIMIT, value: 900MiB }
                     - { name: GOGC, value: "50" }
                     - { name: GOMAXPROCS, value: "2" }
-                  image: docker.io/restic/restic:0.20.0
+                  image: docker.io/restic/restic:0.19.1
                   imagePullPolicy: IfNotPresent
                   name: restic
                   resources: { limits: { cpu: "2", memory: 1536Mi }, requests: { cpu: 10m, memory: 48Mi } }
@@ -293,7 +293,7 @@
         app.kubernetes.io/managed-by: pulumi
         app.kubernetes.io/name: backup-backend
         app.kubernetes.io/part-of: app-backups
-        app.kubernetes.io/version: 0.20.0
+        app.kubernetes.io/version: 0.19.1
         bramble.dev/format: "3"
       name: backup-backend
       namespace: postgres
@@ -307,7 +307,7 @@
             app.kubernetes.io/managed-by: pulumi
             app.kubernetes.io/name: backup-backend
             app.kubernetes.io/part-of: app-backups
-            app.kubernetes.io/version: 0.20.0
+            app.kubernetes.io/version: 0.19.1
         spec:
           activeDeadlineSeconds: 7776000
           backoffLimit: 2
@@ -318,7 +318,7 @@
                 app.kubernetes.io/managed-by: pulumi
                 app.kubernetes.io/name: backup-backend
                 app.kubernetes.io/part-of: app-backups
-                app.kubernetes.io/version: 0.20.0
+                app.kubernetes.io/version: 0.19.1
             spec:
               automountServiceAccountToken: false
               containers:
@@ -340,7 +340,7 @@
                     - { name: GOMEMLIMIT, value: 900MiB }
                     - { name: GOGC, value: "50" }
                     - { name: GOMAXPROCS, value: "2" }
-                  image: docker.io/restic/restic:0.20.0
+                  image: docker.io/restic/restic:0.19.1
                   imagePullPolicy: IfNotPresent
                   name: restic
                   resources: { limits: { cpu: "2", memory: 1536Mi }, requests: { cpu: 10m, memory: 48Mi } }
@@ -427,7 +427,7 @@
         app.kubernetes.io/managed-by: pulumi
         app.kubernetes.io/name: backup-hydra
         app.kubernetes.io/part-of: app-backups
-        app.kubernetes.io/version: 0.20.0
+        app.kubernetes.io/version: 0.19.1
         bramble.dev/format: "3"
       name: backup-hydra
       namespace: postgres
@@ -441,7 +441,7 @@
             app.kubernetes.io/managed-by: pulumi
             app.kubernetes.io/name: backup-hydra
             app.kubernetes.io/part-of: app-backups
-            app.kubernetes.io/version: 0.20.0
+            app.kubernetes.io/version: 0.19.1
         spec:
           activeDeadlineSeconds: 7776000
           backoffLimit: 2
@@ -452,7 +452,7 @@
                 app.kubernetes.io/managed-by: pulumi
                 app.kubernetes.io/name: backup-hydra
                 app.kubernetes.io/part-of: app-backups
-                app.kubernetes.io/version: 0.20.0
+                app.kubernetes.io/version: 0.19.1
             spec:
               automountServiceAccountToken: false
               containers:
@@ -474,7 +474,7 @@
                     - { name: GOMEMLIMIT, value: 900MiB }
                     - { name: GOGC, value: "50" }
                     - { name: GOMAXPROCS, value: "2" }
-                  image: docker.io/restic/restic:0.20.0
+                  image: docker.io/restic/restic:0.19.1
                   imagePullPolicy: IfNotPresent
                   name: restic
                   resources: { limits: { cpu: "2", memory: 1536Mi }, requests: { cpu: 10m, memory: 48Mi } }
@@ -558,7 +558,7 @@
         app.kubernetes.io/managed-by: pulumi
         app.kubernetes.io/name: app-configs-verify
         app.kubernetes.io/part-of: app-backups
-        app.kubernetes.io/version: 0.20.0
+        app.kubernetes.io/version: 0.19.1
         bramble.dev/format: "3"
       name: app-configs-verify
       namespace: mariadb
@@ -572,7 +572,7 @@
             app.kubernetes.io/managed-by: pulumi
             app.kubernetes.io/name: app-configs-verify
             app.kubernetes.io/part-of: app-backups
-            app.kubernetes.io/version: 0.20.0
+            app.kubernetes.io/version: 0.19.1
         spec:
           activeDeadlineSeconds: 7776000
           backoffLimit: 2
@@ -583,7 +583,7 @@
                 app.kubernetes.io/managed-by: pulumi
                 app.kubernetes.io/name: app-configs-verify
                 app.kubernetes.io/part-of: app-backups
-                app.kubernetes.io/version: 0.20.0
+                app.kubernetes.io/version: 0.19.1
             spec:
               automountServiceAccountToken: false
               containers:
@@ -624,7 +624,7 @@
                     - { name: GOMEMLIMIT, value: 900MiB }
                     - { name: GOGC, value: "50" }
                     - { name: GOMAXPROCS, value: "2" }
-                  image: docker.io/restic/restic:0.20.0
+                  image: docker.io/restic/restic:0.19.1
                   imagePullPolicy: IfNotPresent
                   name: restic
                   resources: { limits: { cpu: "2", memory: 1536Mi }, requests: { cpu: 10m, memory: 48Mi } }
@@ -684,7 +684,7 @@
         app.kubernetes.io/managed-by: pulumi
         app.kubernetes.io/name: backup-web
         app.kubernetes.io/part-of: app-backups
-        app.kubernetes.io/version: 0.20.0
+        app.kubernetes.io/version: 0.19.1
         bramble.dev/format: "3"
       name: backup-web
       namespace: mariadb
@@ -698,7 +698,7 @@
             app.kubernetes.io/managed-by: pulumi
             app.kubernetes.io/name: backup-web
             app.kubernetes.io/part-of: app-backups
-            app.kubernetes.io/version: 0.20.0
+            app.kubernetes.io/version: 0.19.1
         spec:
           activeDeadlineSeconds: 7776000
           backoffLimit: 2
@@ -709,7 +709,7 @@
                 app.kubernetes.io/managed-by: pulumi
                 app.kubernetes.io/name: backup-web
                 app.kubernetes.io/part-of: app-backups
-                app.kubernetes.io/version: 0.20.0
+                app.kubernetes.io/version: 0.19.1
             spec:
               automountServiceAccountToken: false
               containers:
@@ -731,7 +731,7 @@
                     - { name: GOMEMLIMIT, value: 900MiB }
                     - { name: GOGC, value: "50" }
                     - { name: GOMAXPROCS, value: "2" }
-                  image: docker.io/restic/restic:0.20.0
+                  image: docker.io/restic/restic:0.19.1
                   imagePullPolicy: IfNotPresent
                   name: restic
                   resources: { limits: { cpu: "2", memory: 1536Mi }, requests: { cpu: 10m, memory: 48Mi } }
@@ -813,7 +813,7 @@
         app.kubernetes.io/managed-by: pulumi
         app.kubernetes.io/name: app-configs-verify
         app.kubernetes.io/part-of: app-backups
-        app.kubernetes.io/version: 0.20.0
+        app.kubernetes.io/version: 0.19.1
         bramble.dev/format: "3"
       name: app-configs-verify
       namespace: valkey
@@ -827,7 +827,7 @@
             app.kubernetes.io/managed-by: pulumi
             app.kubernetes.io/name: app-configs-verify
             app.kubernetes.io/part-of: app-backups
-            app.kubernetes.io/version: 0.20.0
+            app.kubernetes.io/version: 0.19.1
         spec:
           activeDeadlineSeconds: 7776000
           backoffLimit: 2
@@ -838,7 +838,7 @@
                 app.kubernetes.io/managed-by: pulumi
                 app.kubernetes.io/name: app-configs-verify
                 app.kubernetes.io/part-of: app-backups
-                app.kubernetes.io/version: 0.20.0
+                app.kubernetes.io/version: 0.19.1
             spec:
               automountServiceAccountToken: false
               containers:
@@ -873,7 +873,7 @@
                     - { name: GOMEMLIMIT, value: 900MiB }
                     - { name: GOGC, value: "50" }
                     - { name: GOMAXPROCS, value: "2" }
-                  image: docker.io/restic/restic:0.20.0
+                  image: docker.io/restic/restic:0.19.1
                   imagePullPolicy: IfNotPresent
                   name: restic
                   resources: { limits: { cpu: "2", memory: 1536Mi }, requests: { cpu: 10m, memory: 48Mi } }
@@ -933,7 +933,7 @@
         app.kubernetes.io/managed-by: pulumi
         app.kubernetes.io/name: backup-valkey
         app.kubernetes.io/part-of: app-backups
-        app.kubernetes.io/version: 0.20.0
+        app.kubernetes.io/version: 0.19.1
         bramble.dev/format: "3"
       name: backup-valkey
       namespace: valkey
@@ -947,7 +947,7 @@
             app.kubernetes.io/managed-by: pulumi
             app.kubernetes.io/name: backup-valkey
             app.kubernetes.io/part-of: app-backups
-            app.kubernetes.io/version: 0.20.0
+            app.kubernetes.io/version: 0.19.1
         spec:
           activeDeadlineSeconds: 7776000
           backoffLimit: 2
@@ -958,7 +958,7 @@
                 app.kubernetes.io/managed-by: pulumi
                 app.kubernetes.io/name: backup-valkey
                 app.kubernetes.io/part-of: app-backups
-                app.kubernetes.io/version: 0.20.0
+                app.kubernetes.io/version: 0.19.1
             spec:
               affinity:
                 podAffinity:
@@ -990,7 +990,7 @@
                     - { name: GOMEMLIMIT, value: 900MiB }
                     - { name: GOGC, value: "50" }
                     - { name: GOMAXPROCS, value: "2" }
-                  image: docker.io/restic/restic:0.20.0
+                  image: docker.io/restic/restic:0.19.1
                   imagePullPolicy: IfNotPresent
                   name: restic
                   resources: { limits: { cpu: "2", memory: 1536Mi }, requests: { cpu: 10m, memory: 48Mi } }
@@ -1074,7 +1074,7 @@
         app.kubernetes.io/managed-by: pulumi
         app.kubernetes.io/name: sample-valkey
         app.kubernetes.io/part-of: app-backups
-        app.kubernetes.io/version: 0.20.0
+        app.kubernetes.io/version: 0.19.1
         bramble.dev/format: "3"
       name: sample-valkey
       namespace: valkey
@@ -1088,7 +1088,7 @@
             app.kubernetes.io/managed-by: pulumi
             app.kubernetes.io/name: sample-valkey
             app.kubernetes.io/part-of: app-backups
-            app.kubernetes.io/version: 0.20.0
+            app.kubernetes.io/version: 0.19.1
         spec:
           activeDeadlineSeconds: 3600
           backoffLimit: 2
@@ -1099,7 +1099,7 @@
                 app.kubernetes.io/managed-by: pulumi
                 app.kubernetes.io/name: sample-valkey
                 app.kubernetes.io/part-of: app-backups
-                app.kubernetes.io/version: 0.20.0
+                app.kubernetes.io/version: 0.19.1
             spec:
               affinity:
                 podAffinity:
@@ -1123,7 +1123,7 @@
                     - { name: GOMEMLIMIT, value: 900MiB }
                     - { name: GOGC, value: "50" }
                     - { name: GOMAXPROCS, value: "2" }
-                  image: docker.io/restic/restic:0.20.0
+                  image: docker.io/restic/restic:0.19.1
                   imagePullPolicy: IfNotPresent
                   name: restic
                   resources: { limits: { cpu: "2", memory: 1536Mi }, requests: { cpu: 10m, memory: 48Mi } }
@@ -1187,7 +1187,7 @@
         app.kubernetes.io/managed-by: pulumi
         app.kubernetes.io/name: app-backups
         app.kubernetes.io/part-of: app-backups
-        app.kubernetes.io/version: 0.20.0
+        app.kubernetes.io/version: 0.19.1
       name: app-backups
       namespace: postgres
     spec:
@@ -1205,7 +1205,7 @@
         app.kubernetes.io/managed-by: pulumi
         app.kubernetes.io/name: app-backups
         app.kubernetes.io/part-of: app-backups
-        app.kubernetes.io/version: 0.20.0
+        app.kubernetes.io/version: 0.19.1
       name: app-backups
       namespace: mariadb
     spec:
@@ -1223,7 +1223,7 @@
         app.kubernetes.io/managed-by: pulumi
         app.kubernetes.io/name: app-backups
         app.kubernetes.io/part-of: app-backups
-        app.kubernetes.io/version: 0.20.0
+        app.kubernetes.io/version: 0.19.1
       name: app-backups
       namespace: valkey
     spec:
@@ -1241,7 +1241,7 @@
         app.kubernetes.io/managed-by: pulumi
         app.kubernetes.io/name: app-backups
         app.kubernetes.io/part-of: app-backups
-        app.kubernetes.io/version: 0.20.0
+        app.kubernetes.io/version: 0.19.1
       name: app-backups
       namespace: postgres
     stringData: "[secret]"
@@ -1255,7 +1255,7 @@
         app.kubernetes.io/managed-by: pulumi
         app.kubernetes.io/name: app-backups
         app.kubernetes.io/part-of: app-backups
-        app.kubernetes.io/version: 0.20.0
+        app.kubernetes.io/version: 0.19.1
       name: app-backups
       namespace: mariadb
     stringData: "[secret]"
@@ -1269,7 +1269,7 @@
         app.kubernetes.io/managed-by: pulumi
         app.kubernetes.io/name: app-backups
         app.kubernetes.io/part-of: app-backups
-        app.kubernetes.io/version: 0.20.0
+        app.kubernetes.io/version: 0.19.1
       name: app-backups
       namespace: valkey
     stringData: "[secret]"
@@ -1284,7 +1284,7 @@
         app.kubernetes.io/managed-by: pulumi
         app.kubernetes.io/name: app-backups
         app.kubernetes.io/part-of: app-backups
-        app.kubernetes.io/version: 0.20.0
+        app.kubernetes.io/version: 0.19.1
       name: app-backups
       namespace: postgres
 - ServiceAccount:
@@ -1298,7 +1298,7 @@
         app.kubernetes.io/managed-by: pulumi
         app.kubernetes.io/name: app-backups
         app.kubernetes.io/part-of: app-backups
-        app.kubernetes.io/version: 0.20.0
+        app.kubernetes.io/version: 0.19.1
       name: app-backups
       namespace: mariadb
 - ServiceAccount:
@@ -1312,7 +1312,7 @@
         app.kubernetes.io/managed-by: pulumi
         app.kubernetes.io/name: app-backups
         app.kubernetes.io/part-of: app-backups
-        app.kubernetes.io/version: 0.20.0
+        app.kubernetes.io/version: 0.19.1
       name: app-backups
       namespace: valkey
 - Role:
