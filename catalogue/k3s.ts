@@ -16,20 +16,21 @@ export const k3sDefaults = {
 export const kubeVip = {
   repository: "ghcr.io/kube-vip/kube-vip",
   // renovate: datasource=docker depName=ghcr.io/kube-vip/kube-vip
-  tag: "v1.2.3",
+  tag: "v1.3.3",
 } as const;
 
 /**
  * cosign, with which nodes check signatures of images; with the SHA-256 of its releases.
+ * This is the release that sigstore/cosign-installer pins, whose action.yml has the same sums.
  *
  * @see https://github.com/sigstore/cosign/releases
  */
 export const cosign = {
   // renovate: datasource=github-releases depName=sigstore/cosign
-  version: "v3.0.6",
+  version: "v3.1.5",
   checksums: {
-    amd64: "c956e5dfcac53d52bcf058360d579472f0c1d2d9b69f55209e256fe7783f4c74",
-    arm64: "bedac92e8c3729864e13d4a17048007cfafa79d5deca993a43a90ffe018ef2b8",
+    amd64: "912502def4baf810eaf36b210a4f51e1da214f9f6d664e2a9a2154cfc67ee0d6",
+    arm64: "516893301e9ec0f2594edfcf8f943ec3b3ba96f3aad2b507eff2b71e644e5fca",
   },
 } as const;
 

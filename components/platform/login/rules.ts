@@ -23,7 +23,7 @@ export const wordFor = (name: string): string =>
 
 /**
  * The login server's rules, as its variables. It refuses a host that has no rule, because Traefik
- * accepts spellings of a name that the login server does not recognize, such as `[name]:443`.
+ * accepts spellings of a name that the login server does not recognize, such as `[name]`.
  */
 export function ruleVariables(routes: readonly GatedRoute[], users: LoginUsers, domain: string) {
   const byName = new Map(routes.map((route) => [hostName(route, { domain }), route]));

@@ -7,7 +7,7 @@
       app.kubernetes.io/name: kube-vip
       app.kubernetes.io/component: virtual-address
       app.kubernetes.io/part-of: k3s
-      app.kubernetes.io/version: v1.2.3
+      app.kubernetes.io/version: v1.3.3
       app.kubernetes.io/managed-by: bramble
 - apiVersion: rbac.authorization.k8s.io/v1
   kind: Role
@@ -18,7 +18,7 @@
       app.kubernetes.io/name: kube-vip
       app.kubernetes.io/component: virtual-address
       app.kubernetes.io/part-of: k3s
-      app.kubernetes.io/version: v1.2.3
+      app.kubernetes.io/version: v1.3.3
       app.kubernetes.io/managed-by: bramble
   rules:
     - apiGroups: [ coordination.k8s.io ]
@@ -33,7 +33,7 @@
       app.kubernetes.io/name: kube-vip
       app.kubernetes.io/component: virtual-address
       app.kubernetes.io/part-of: k3s
-      app.kubernetes.io/version: v1.2.3
+      app.kubernetes.io/version: v1.3.3
       app.kubernetes.io/managed-by: bramble
   roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: kube-vip }
   subjects: [ { kind: ServiceAccount, name: kube-vip, namespace: kube-system } ]
@@ -46,7 +46,7 @@
       app.kubernetes.io/name: kube-vip
       app.kubernetes.io/component: virtual-address
       app.kubernetes.io/part-of: k3s
-      app.kubernetes.io/version: v1.2.3
+      app.kubernetes.io/version: v1.3.3
       app.kubernetes.io/managed-by: bramble
   spec:
     selector: { matchLabels: { app.kubernetes.io/name: kube-vip } }
@@ -57,7 +57,7 @@
           app.kubernetes.io/name: kube-vip
           app.kubernetes.io/component: virtual-address
           app.kubernetes.io/part-of: k3s
-          app.kubernetes.io/version: v1.2.3
+          app.kubernetes.io/version: v1.3.3
           app.kubernetes.io/managed-by: bramble
       spec:
         serviceAccountName: kube-vip
@@ -68,7 +68,7 @@
         tolerations: [ { effect: NoSchedule, operator: Exists }, { effect: NoExecute, operator: Exists } ]
         containers:
           - name: kube-vip
-            image: ghcr.io/kube-vip/kube-vip:v1.2.3
+            image: ghcr.io/kube-vip/kube-vip:v1.3.3
             imagePullPolicy: IfNotPresent
             args: [ manager ]
             env:
