@@ -43,12 +43,14 @@ export async function listNodes(lab: string) {
   return (await list<core.v1.Node>(lab, "/api/v1/nodes")).map(({ metadata, status }) => {
     const is = (type: string) =>
       (status?.conditions ?? []).some((row) => row.type === type && row.status === "True");
+    const reasonOf = (type: string) => status?.conditions?.find((row) => row.type === type)?.reason;
     return {
       name: metadata?.name ?? "",
       isServer: "node-role.kubernetes.io/control-plane" in (metadata?.labels ?? {}),
       version: status?.nodeInfo?.kubeletVersion ?? "",
       ready: is("Ready"),
-      voter: is("EtcdIsVoter"),
+      // k3s also sets the condition to false for a voter that has missed one check.
+      voter: is("EtcdIsVoter") || reasonOf("EtcdIsVoter") === "Unhealthy",
     };
   });
 }

@@ -65,8 +65,8 @@ serves() {
 readonly words_of_ending='level=fatal|level=error msg="Shutdown request received|^(Error|panic|fatal error): |^F[0-9]{4} |"level":"(fatal|panic)"|Main process exited, code=(killed|dumped)'
 # k3s logs what it waits for at the level `info`, even a token or a node password that is refused.
 readonly words_of_waiting='level=error|msg="(Waiting to retrieve|Waiting for other members|Failed to test etcd connection)'
-# Every healthy start has these.
-readonly words_of_starting='msg="Sending HTTP|runtime core not ready|apiserver not ready|503 Service Unavailable'
+# Every healthy start has these. With `logger=k3s`, k3s passes on what Kubernetes itself logs.
+readonly words_of_starting='msg="Sending HTTP|runtime core not ready|apiserver not ready|503 Service Unavailable|for learner management| logger=k3s'
 
 # The log of a unit, less every token it may have been given, and less what k3s says when it is told to stop.
 # Usage: log_of UNIT SINCE

@@ -84,6 +84,8 @@ describe("the reason that service.sh gives for a start", () => {
     "Starting k3s.service - Lightweight Kubernetes...",
     line("info", "Polling for API server readiness: GET /readyz failed: connection refused"),
     line("error", "Sending HTTP/1.1 503 response to 127.0.0.1:4000: runtime core not ready"),
+    line("error", "Failed to check local etcd status for learner management: deadline exceeded"),
+    `${line("error", "Housekeeping took longer than expected")} expected=1s logger=k3s`,
     'E0101 00:00:01.000000 7 kubelet.go:1 "Failed to get node" err="node pi-1 not found"',
   ];
   const reason = (host: Host, lines: readonly string[]) => {
