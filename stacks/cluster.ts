@@ -27,7 +27,6 @@ import { FoundVolumes } from "../components/backup/FoundVolumes";
 import { quotaFindings } from "../components/capacity/quotas";
 import { taintFindings } from "../components/capacity/taints";
 import { backedUpClaims } from "../components/workloads/backups";
-import { valueOf } from "../components/engine/outside";
 import { checkData } from "../components/dataChecks/checkData";
 import type { Secrets } from "../config/secrets/given";
 import { withHostNeeds } from "../config/hostNeeds";
@@ -125,10 +124,7 @@ function ownCluster(
   const { provider, api, checked } = connect(config.cluster, kubeconfig, [cluster.ready], {
     ...comparisons,
     // The folders of an earlier cluster have to be volumes before anything compares or places them.
-    beforeChanges: async (readiness) => {
-      await valueOf(found.bound.map(({ urn }) => urn));
-      await comparisons.beforeChanges?.(readiness);
-    },
+    laterSteps: () => found.bound,
   });
   const scope = { provider, anchor: identity.anchor };
   const localStorage = new StorageClass(

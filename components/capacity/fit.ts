@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { k3sMemory } from "../../catalogue/k3s";
 import { type Api, list } from "../cluster/api";
 import type { StoredObject } from "../cluster/objects";
-import { runError } from "../cluster/runError";
+import { runError } from "../engine/runError";
 import { type Findings, type Problem, problemLine, when } from "../../config/problems/problems";
 import { mebibytesOf, millicoresOf } from "../../config/values/quantity";
 import type { Config, HostConfig } from "../../config/schema";

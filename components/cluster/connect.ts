@@ -42,6 +42,8 @@ export interface Comparisons {
   readonly resumption: Resumption | undefined;
   /** Returns an error message for each change of the stack file that the cluster cannot take. */
   readonly refusals: (api: Api) => Promise<readonly string[]>;
+  /** Steps on hosts that the provider does not depend on, but that `beforeChanges` must follow. */
+  readonly laterSteps?: () => readonly pulumi.Resource[];
   /** Runs if nothing is refused. */
   readonly beforeChanges?: ((readiness: Readiness) => Promise<void>) | undefined;
 }
@@ -143,9 +145,11 @@ export function connect(
   const upserts = api.then(async (reached) => {
     if (readiness === undefined) return true;
     const hosts = valueOf(dependsOn.map(({ urn }) => urn));
+    const later = comparisons.laterSteps?.() ?? [];
     readiness.areHostsSetUp = async () =>
-      (await Promise.all(dependsOn.map(hasSucceeded))).every(Boolean);
+      (await Promise.all([...dependsOn, ...later].map(hasSucceeded))).every(Boolean);
     await compare(reached, hosts, comparisons, readiness, checked);
+    await valueOf(later.map(({ urn }) => urn));
     await comparisons.beforeChanges?.(readiness);
     await awaitSchema(reached, readiness.outside);
     // Without the state, Bramble cannot tell its own objects from those of others. Upserts then

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { runError } from "../cluster/runError";
+import { runError } from "../engine/runError";
 import { waitUntil } from "../cluster/waiting";
 import type { PreparedHost } from "../host/Host";
 import { outside, valueOf } from "../engine/outside";

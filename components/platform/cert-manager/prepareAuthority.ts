@@ -6,7 +6,7 @@ import type { Keyring } from "../../keyring/Keyring";
 import { givenKeyring } from "../../keyring/keysFile";
 import type { Api } from "../../cluster/api";
 import { Unavailable } from "../../cluster/patience.ts";
-import { runError } from "../../cluster/runError";
+import { runError } from "../../engine/runError";
 import { realClock } from "../../cluster/waiting";
 import { outside, valueOf } from "../../engine/outside";
 import { Task } from "../../engine/Task";

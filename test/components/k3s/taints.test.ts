@@ -5,6 +5,7 @@ import { K3sCluster } from "../../../components/k3s/K3sCluster";
 import { K3sIdentity } from "../../../components/k3s/K3sIdentity";
 import { configOf, registriesOf } from "../../../components/k3s/plainCluster";
 import { prepareHosts } from "../../../components/k3s/prepareHosts";
+import { withRelease } from "../../../components/k3s/release";
 import { runInProcess, withoutStackTraces } from "../../../operations/lib/program/inProcess";
 
 /** The order in which the check of the cluster ends and the nodes' taints are set. */
@@ -24,7 +25,7 @@ async function eventsOf(host: object, k3s = {}) {
       hosts: prepareHosts(config, { sshPrivateKey: identity.clusterId }, identity.clusterId)
         .prepared,
       gone: [],
-      k3s: config.k3s,
+      k3s: withRelease(config.k3s, config.hosts),
       registries: registriesOf(config),
       beforeTaints: async () => {
         await valueOf(cluster.kubeconfig);

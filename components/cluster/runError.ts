@@ -1,1 +1,0 @@
-export { runError } from "../engine/runError";
