@@ -115,7 +115,7 @@ export class K3sNode extends pulumi.ComponentResource {
     const revision = revisionOf(
       shared.k3s.version,
       // Another binary of the same release has to be installed too.
-      ...Object.values(shared.k3s.checksums).flatMap((checksum) => checksum ?? []),
+      ...Object.values(shared.k3s.checksums),
       // Only content that may appear in a preview.
       ...staged.flatMap(({ content, secret }) =>
         secret || typeof content !== "string" ? [] : [content],

@@ -32,7 +32,7 @@ oneCertificate:
         app.kubernetes.io/name: radarr
         app.kubernetes.io/part-of: media-stack
         app.kubernetes.io/component: library-manager
-        app.kubernetes.io/version: 6.4.4.10685-ls318
+        app.kubernetes.io/version: 7.1.2.11103-ls333
         app.kubernetes.io/managed-by: pulumi
       annotations:
         description: Finds films, has them downloaded and files them in the library
@@ -57,7 +57,7 @@ oneCertificate:
         app.kubernetes.io/name: radarr
         app.kubernetes.io/part-of: media-stack
         app.kubernetes.io/component: library-manager
-        app.kubernetes.io/version: 6.4.4.10685-ls318
+        app.kubernetes.io/version: 7.1.2.11103-ls333
         app.kubernetes.io/managed-by: pulumi
       annotations:
         description: Finds films, has them downloaded and files them in the library
@@ -88,7 +88,7 @@ oneCertificate:
         app.kubernetes.io/name: sabnzbd
         app.kubernetes.io/part-of: media-stack
         app.kubernetes.io/component: download-client
-        app.kubernetes.io/version: 5.1.3-ls274
+        app.kubernetes.io/version: 5.2.1-ls291
         app.kubernetes.io/managed-by: pulumi
       annotations:
         description: Downloads from Usenet
@@ -104,7 +104,7 @@ oneCertificate:
         app.kubernetes.io/name: sabnzbd
         app.kubernetes.io/part-of: media-stack
         app.kubernetes.io/component: download-client
-        app.kubernetes.io/version: 5.1.3-ls274
+        app.kubernetes.io/version: 5.2.1-ls291
         app.kubernetes.io/managed-by: pulumi
       annotations:
         description: Downloads from Usenet
@@ -130,7 +130,7 @@ oneCertificate:
         app.kubernetes.io/name: sabnzbd
         app.kubernetes.io/part-of: media-stack
         app.kubernetes.io/component: download-client
-        app.kubernetes.io/version: 5.1.3-ls274
+        app.kubernetes.io/version: 5.2.1-ls291
         app.kubernetes.io/managed-by: pulumi
       annotations:
         description: Downloads from Usenet
@@ -163,7 +163,7 @@ certificatePerHost:
         app.kubernetes.io/name: radarr
         app.kubernetes.io/part-of: media-stack
         app.kubernetes.io/component: library-manager
-        app.kubernetes.io/version: 6.4.4.10685-ls318
+        app.kubernetes.io/version: 7.1.2.11103-ls333
         app.kubernetes.io/managed-by: pulumi
       annotations:
         description: Finds films, has them downloaded and files them in the library
@@ -189,7 +189,7 @@ certificatePerHost:
         app.kubernetes.io/name: radarr
         app.kubernetes.io/part-of: media-stack
         app.kubernetes.io/component: library-manager
-        app.kubernetes.io/version: 6.4.4.10685-ls318
+        app.kubernetes.io/version: 7.1.2.11103-ls333
         app.kubernetes.io/managed-by: pulumi
       annotations:
         description: Finds films, has them downloaded and files them in the library

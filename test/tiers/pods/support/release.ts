@@ -66,6 +66,8 @@ export async function deployRelease(
   edit(edits);
   // The preview of an earlier release tests nothing of this one.
   await up("--skip-preview");
+  // The lab's stack does not wait for the media apps.
+  await kubectl("wait deployment/radarr -n media --for condition=Available --timeout 300s");
 }
 
 /** A line for each resource and object that holds data or a key. Replacing one changes its line. */
