@@ -34,9 +34,17 @@ async function releasedProgram(release: string): Promise<string> {
   return join(folder, "index.ts");
 }
 
-/** The images in the catalogue of a release, whose files and exports differ between releases. */
+/** The images that a release pins, whose files and exports differ between releases. */
 async function pinsOf(release: string): Promise<Image[]> {
-  const search = ["grep", "-hE", '^ +(repository|tag): "', release, "--", "catalogue"];
+  const search = [
+    "grep",
+    "-hE",
+    '^ +(repository|tag): "',
+    release,
+    "--",
+    "catalogue",
+    "components/media",
+  ];
   const lines = await outputOf("git", search, { cwd: projectDirectory });
   return [...lines.matchAll(/repository: "(.+)",\n +tag: "(.+)"/g)].map(
     ([, repository = "", tag = ""]) => ({ repository, tag }),
