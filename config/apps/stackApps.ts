@@ -1,7 +1,7 @@
 // The media apps as rows like those of the user's apps, so that one set of rules and one renderer
 // serve both.
 import { imageReference } from "../../catalogue/images";
-import { isOverseerr, overseerr } from "../../catalogue/media/apps/overseerr";
+import { isSeerr, overseerr } from "../../catalogue/media/apps/overseerr";
 import {
   type MediaAppName,
   mediaAppNames,
@@ -20,7 +20,7 @@ export function isAdopted({ adopted }: MediaConfig, app: string): boolean {
 function keepsOverseerr(media: MediaConfig): boolean {
   const { image, adoptedSettings } = media.apps.overseerr;
   if (media.requestManager !== undefined) return media.requestManager === "overseerr";
-  if (image !== undefined) return isOverseerr(image);
+  if (image !== undefined) return !isSeerr(image);
   // Seerr has no root, so it could not take over the files of another user as Overseerr's image does.
   return adoptedSettings !== undefined || isAdopted(media, "overseerr");
 }

@@ -4,6 +4,7 @@ import { mediaFolderProblems, mediaFolderWarnings } from "../apps/mediaRules";
 import { usesWarnings } from "../apps/usesRules";
 import { serverWarnings } from "../apps/serverRules";
 import { chartVersionProblems, chartVersionWarnings } from "./chartVersions";
+import { requestManagerProblems } from "./requestManager";
 import { clearTextWarnings } from "./clearText";
 import { databaseProblems, databaseWarnings } from "./databases";
 import { deliveryProblems } from "../sections/delivery";
@@ -66,6 +67,7 @@ export function checkRules(config: Config): Findings {
       ...releasesProblems(config),
       ...accessProblems(config),
       ...chartVersionProblems(config),
+      ...requestManagerProblems(config),
     ],
     warnings: [
       ...ofHosts.warnings,

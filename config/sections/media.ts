@@ -216,7 +216,7 @@ export const media = z.strictObject({
     .enum(["overseerr", "seerr"])
     .optional()
     .describe(
-      "The program of the app `overseerr`. Default: `seerr`, unless that app was adopted or has an `image` of Overseerr.",
+      "The program of the app `overseerr`. Default: `seerr`, unless that app was adopted or has an `image` that is not Seerr's.",
     ),
   storage: z
     .strictObject({

@@ -69,5 +69,8 @@ export const overseerr = {
   secrets: [{ ...seerr.secrets[0], appliedBy: "file" }],
 } as const satisfies MediaAppDefinition;
 
+/** Whether an image is Seerr's. Other forks of Overseerr have other names, and its folders. */
+export const isSeerr = (image: string): boolean => /(^|\/)seerr([:@][^/]*)?$/.test(image);
+
 /** Whether an image is Overseerr's, by the last part of its name. */
 export const isOverseerr = (image: string): boolean => /overseerr[^/]*$/.test(image);

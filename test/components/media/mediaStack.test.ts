@@ -234,6 +234,7 @@ describe("media stack", () => {
       [{ requestManager: "seerr", apps: { overseerr: { adoptedSettings } } }, "Seerr"],
       [{ requestManager: "overseerr" }, "Overseerr"],
       [{ apps: { overseerr: { image: theirs } } }, "Overseerr"],
+      [{ apps: { overseerr: { image: "ghcr.io/hotio/jellyseerr:2.7.3" } } }, "Overseerr"],
       [{ adopted: { overseerr: ["Deployment"] } }, "Overseerr"],
       [{ apps: { overseerr: { adoptedSettings } } }, "Overseerr"],
     ];

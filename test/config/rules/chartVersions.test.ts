@@ -37,15 +37,31 @@ describe("an older version of a chart of the platform", () => {
       assert.deepEqual(withValkey(version), [], version);
   });
 
-  it("gets a warning for monitoring if it sends the token over HTTP", () => {
-    const warns = (version: string) =>
-      checkRules(householdConfig({ platform: { monitoring: { version } } })).warnings.some(
-        ({ path }) => path === "platform.monitoring.version",
-      );
-    assert.deepEqual(["96.9.0", charts.kubePrometheusStack.version, "100.0.0"].map(warns), [
-      true,
-      false,
-      false,
-    ]);
+  it("leaves values for Valkey behind, which are refused with their new names", () => {
+    const found = problems({
+      services: { valkey: { values: { valkeyConfig: "maxmemory 400mb", resources: {} } } },
+      apps: { wiki: site("wiki", { uses: ["valkey"] }) },
+    });
+    assert.match(
+      found.join("\n"),
+      /^bramble:services.valkey.values.valkeyConfig: .*`extraConfig`.*$/,
+    );
+  });
+
+  it("is refused for monitoring if it sends the token over HTTP", () => {
+    const count = (version: string) => problems({ platform: { monitoring: { version } } }).length;
+    assert.deepEqual(
+      ["96.9.0", charts.kubePrometheusStack.version, "100.0.0"].map(count),
+      [1, 0, 0],
+    );
+  });
+
+  it("gets a warning as a pinned image of Traefik that lets a request pass gatedPaths", () => {
+    const apps = { wiki: site("wiki", { login: "gate", gatedPaths: ["/admin"] }) };
+    const warns = (tag: string) =>
+      checkRules(
+        householdConfig({ platform: { traefik: { values: { image: { tag } } } }, apps }),
+      ).warnings.some(({ path }) => path === "platform.traefik.values.image.tag");
+    assert.deepEqual(["v3.7.11", "v3.7.13", "v3.8.3"].map(warns), [true, false, false]);
   });
 });
