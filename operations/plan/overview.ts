@@ -6,7 +6,7 @@ import { changedValues } from "./flatten";
 import { isController, isRelease, type Pair, podOf } from "./pairs";
 import type { Plan, PlannedResource } from "./plan";
 import { migrationLines, settingLines, variableLines } from "./settings";
-import { chartVersionOf, shortImage, versionLines } from "./versions";
+import { isK3sGuessed, chartVersionOf, shortImage, versionLines } from "./versions";
 
 /** One statement about a change. */
 export interface Statement {
@@ -45,7 +45,11 @@ function partLines(resources: readonly PlannedResource[]): string[] {
   });
 }
 
-function restartLines(pairs: readonly Pair[], restarts: readonly string[]): string[] {
+function restartLines(
+  pairs: readonly Pair[],
+  restarts: readonly string[],
+  isGuess: boolean,
+): string[] {
   const prefix = "k3s on ";
   const hosts = restarts.flatMap((one) => (one.startsWith(prefix) ? one.slice(prefix.length) : []));
   // Charts and CloudNativePG decide about their pods themselves.
@@ -57,7 +61,7 @@ function restartLines(pairs: readonly Pair[], restarts: readonly string[]): stri
     return keys.some(differs) ? now.name : [];
   });
   return [
-    ...listed(hosts, prefix),
+    ...listed(hosts, isGuess ? `possibly ${prefix}` : prefix),
     ...listed(restarts.filter((one) => !one.startsWith(prefix))),
     ...listed(undecided, "possibly the pods of "),
   ];
@@ -118,7 +122,7 @@ export function overviewOf(
     ...about("VARIABLES", variableLines(own)),
     ...about("MIGRATION", migrationLines(own.filter(({ old, now }) => now ?? !isGone(old, gone)))),
     ...about("SETTINGS", settingLines(own)),
-    ...about("RESTARTS", restartLines(own, restarts)),
+    ...about("RESTARTS", restartLines(own, restarts, isK3sGuessed(before, after))),
     ...about("STARTS", listed(running(added.filter(({ parent }) => !isNew(parent))))),
     ...about("STOPS", listed(running(gone))),
     ...about("VOLUMES", listed(unused, "no longer used, but not deleted: ")),

@@ -28,8 +28,19 @@ function step(from: string, to: string, marksMinor = false): string {
 const k3sVersionOf = ({ resources }: Plan): string | undefined =>
   resources.flatMap(({ inputs }) => versionIn(inputs["create"]) ?? [])[0];
 
+/** Without `k3s.version`, only Pulumi's state knows the release, and a plan has the default instead. */
+const keepsK3s = ({ resources }: Plan): boolean =>
+  resources.some(({ inputs }) => String(inputs["create"]).includes(" --keep-version "));
+
+/** Whether the plans differ in their release of k3s only because one of them has the default. */
+export const isK3sGuessed = (before: Plan, after: Plan): boolean =>
+  keepsK3s(before) || keepsK3s(after) ? k3sVersionOf(before) !== k3sVersionOf(after) : false;
+
 function k3sLines(before: Plan, after: Plan): string[] {
   const [from, to] = [k3sVersionOf(before), k3sVersionOf(after)];
+  if (keepsK3s(after)) return [];
+  if (to && keepsK3s(before))
+    return [`k3s: the cluster's release -> ${to} (every host restarts k3s if they differ)`];
   return from && to && from !== to ? [`k3s: ${step(from, to, true)}`] : [];
 }
 

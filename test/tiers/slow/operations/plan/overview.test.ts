@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
+import { k3sDefaults } from "../../../../../catalogue/k3s";
 import { projectDirectory } from "../../../../../operations/lib/ownPackage";
 import { difference } from "../../../../../operations/plan/difference";
 import { renderDifference } from "../../../../../operations/plan/differenceLines";
@@ -30,6 +31,15 @@ const notes = (row: object = {}) => ({
 });
 
 describe("the overview of a change", () => {
+  it("does not take the default for the release of k3s that a cluster keeps", async () => {
+    const pinned = (version: string) => ({ ...small, k3s: { ...ownCluster.k3s, version } });
+    const restarts = "RESTARTS possibly k3s on pi-1, pi-2, pi-3, pi-4";
+    assert.deepEqual(await said(small, pinned(k3sDefaults.version)), [
+      `VERSION k3s: the cluster's release -> ${k3sDefaults.version} (every host restarts k3s if they differ)`,
+    ]);
+    assert.deepEqual(await said(pinned("v1.36.4+k3s1"), small), [restarts]);
+  });
+
   it("has seven edits on a screen, without hashes and scripts", async () => {
     const app = {
       image: "acme/notes:1.4.2",
