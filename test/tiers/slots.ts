@@ -80,7 +80,7 @@ export const slots: readonly Slot[] = [
     maySkip: [/^tinyauth is in no package registry/],
   }),
   of("pods")("slow-api", 7, "slow-api"),
-  of("pods")("upgrade", 10, "upgrade", { maySkip: [needsLaterK3s] }),
+  of("pods")("upgrade", 8, "upgrade", { maySkip: [needsLaterK3s] }),
   oneServer("dead-host", 11, "dead-host"),
   oneServer("lost-data", 8, "lost-data", {
     formerly: ["found-data", "rebuilt-host", "removal", "waiting"],
