@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -21,7 +20,6 @@ const (
 	memberNameKey    = "etcd.k3s.cattle.io/node-name"
 	memberAddressKey = "etcd.k3s.cattle.io/node-address"
 	memberFinalizer  = "wrangler.cattle.io/managed-etcd-controller"
-	voterCondition   = "EtcdIsVoter"
 	learnerMaxStall  = 5 * time.Minute
 	learnerInterval  = 15 * time.Second
 )
@@ -103,37 +101,8 @@ func (d *datastore) markNode(ctx context.Context, client kubernetes.Interface, n
 		if err != nil {
 			return err
 		}
-		return setVoter(ctx, client, changed, d.running.Server.IsLearner())
+		return setVote(ctx, client, changed, voteOf(d.running.Server.IsLearner()))
 	})
-}
-
-func setVoter(
-	ctx context.Context, client kubernetes.Interface, node *corev1.Node, learner bool,
-) error {
-	status, reason := corev1.ConditionTrue, "MemberNotLearner"
-	message := "Node is a voting member of the etcd cluster"
-	if learner {
-		status, reason = corev1.ConditionFalse, "MemberIsLearner"
-		message = "Node has not been promoted to voting member of the etcd cluster"
-	}
-	now := metav1.Now()
-	next := corev1.NodeCondition{
-		Type: voterCondition, Status: status, Reason: reason, Message: message,
-		LastHeartbeatTime: now, LastTransitionTime: now,
-	}
-	for i, old := range node.Status.Conditions {
-		if old.Type != voterCondition {
-			continue
-		}
-		if old.Status == status {
-			return nil
-		}
-		node.Status.Conditions = slices.Delete(node.Status.Conditions, i, i+1)
-		break
-	}
-	node.Status.Conditions = append(node.Status.Conditions, next)
-	_, err := client.CoreV1().Nodes().UpdateStatus(ctx, node, metav1.UpdateOptions{})
-	return err
 }
 
 // leadDeletions follows deletions on the one server that holds the lease, with the times of k3s's

@@ -169,6 +169,7 @@ func serveCluster(ctx context.Context, settings settings, super *supervisor) err
 	logf("info", "k3s is up and running")
 	notifyReady(socket)
 	go store.leadDeletions(ctx, client, settings.nodeName)
+	go store.reportVotes(ctx, client)
 	go applyManifests(ctx, settings)
 	go runOwnNode(ctx, settings, client, store)
 	<-ctx.Done()

@@ -129,6 +129,28 @@ describe("k3s stand-in on lab hosts", function () {
     await reachesBoth();
   });
 
+  it("says why a server's node does not count as a voter", async () => {
+    const reason = '{.items[*].status.conditions[?(@.type=="EtcdIsVoter")].reason}';
+    const hasReason = (wanted: RegExp) =>
+      eventually(
+        () => kubectl(`get nodes --output 'jsonpath=${reason}'`),
+        (reasons) => wanted.test(reasons),
+        90,
+      );
+    // Either server may lead etcd. Its peers use another port, so the cluster keeps its quorum.
+    const firewall = async (verb: string) => {
+      const rule = "INPUT ! --in-interface lo --protocol tcp --dport 2379 --jump DROP";
+      for (const name of ["bramble-1", "bramble-2"])
+        await onHost(lab, name, `sudo iptables ${verb} ${rule}`);
+    };
+    await kubectl("label node bramble-3 node-role.kubernetes.io/etcd=true");
+    await firewall("--insert");
+    await hasReason(/Unhealthy .*NotAMember$/);
+    await firewall("--delete");
+    await kubectl("label node bramble-3 node-role.kubernetes.io/etcd-");
+    await hasReason(/^MemberNotLearner MemberNotLearner/);
+  });
+
   it("refuses a key that k3s does not have", async () => {
     put("bramble-3", "/etc/rancher/k3s/config.yaml.d/x.yaml", "node-labels: [a=b]\n", "600");
     const said = await onHost(lab, "bramble-3", "sudo k3s agent 2>&1 || true");
