@@ -47,9 +47,10 @@ export const images = {
   // For applying CRDs: Bramble's Job uses helm and kubectl, the hook of kube-prometheus-stack uses
   // busybox and kubectl.
   helm: {
+    // The image follows Helm's releases with a delay, so its tag may be behind Helm's.
     // renovate: datasource=docker depName=docker.io/alpine/helm
     repository: "docker.io/alpine/helm",
-    tag: "4.3.3",
+    tag: "4.3.2",
   },
   busybox: {
     // renovate: datasource=docker depName=docker.io/busybox

@@ -32,7 +32,7 @@ spec:
         - resources: { requests: { cpu: 10m, memory: 32Mi }, limits: { memory: 128Mi } }
           securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ ALL ] } }
           name: fetch
-          image: docker.io/alpine/helm:4.3.3
+          image: docker.io/alpine/helm:4.3.2
           command:
             - sh
             - /scripts/fetch-definitions.sh
