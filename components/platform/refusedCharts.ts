@@ -14,7 +14,11 @@ async function kubernetesOf({ cluster, k3s }: Config, api: Api): Promise<string 
  */
 export async function refusedCharts(config: Config, api: Api): Promise<string[]> {
   const found = (await kubernetesOf(config, api)) ?? "";
-  const minor = Number(/^v1\.(\d+)\./.exec(found)?.[1] ?? Infinity);
+  const minor = Number(/^v1\.(\d+)\./.exec(found)?.[1]);
+  if (Number.isNaN(minor))
+    return [
+      `cannot read the cluster's version of Kubernetes from "${found}": see 'kubectl version'`,
+    ];
   return installedParts(config).flatMap((part) => {
     const { chart, sectionPath = "" } = part;
     if (chart?.kubeVersion === undefined || minor >= chart.kubeVersion.minor) return [];

@@ -66,6 +66,7 @@ describe("a new taint on the host that has a database's volume", () => {
         status: { conditions: [{ type: "Ready", status: "True" }] },
         ...node,
       },
+      "/version": { gitVersion: "v1.37.4+k3s1" },
       "/api/v1/persistentvolumes": { items: volumes },
       "/api/v1/namespaces/valkey/pods": {
         items: [{ metadata: { name: "valkey-0" }, spec: { ...spec, ...pod }, status: {} }],

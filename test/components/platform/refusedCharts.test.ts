@@ -27,6 +27,10 @@ describe("a cluster that is too old for a chart", () => {
       assert.deepEqual(await refusals({ ...existing, platform: { traefik } }, "v1.29.15"), []);
   });
 
+  it("is not taken for a new one when its version cannot be read", async () => {
+    assert.match((await refusals(existing, "")).join(), /cannot read the cluster's version/);
+  });
+
   it("is judged by the k3s that the run installs, or else by the one that it keeps", async () => {
     const withK3s = (version: string) => ({ ...ownCluster, k3s: { ...ownCluster.k3s, version } });
     assert.deepEqual(await refusals(withK3s("v1.30.14+k3s1"), "v1.29.15+k3s1"), []);
