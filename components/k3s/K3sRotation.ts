@@ -98,7 +98,12 @@ export class K3sRotation extends pulumi.ComponentResource {
         stdin: mark,
       });
     const begin = ["begin", "--counter", String(counters[counter])];
-    const begun = run(`rotation-${rotation}`, first, begin, [before]);
+    // k3s prepares only the first server for new authorities. After a power cut, the others would
+    // not start, and so the cluster would have no quorum.
+    const prepared = hosts
+      .filter(({ role }) => counter === "certificateAuthority" && role === "server")
+      .map((host) => run(`${host.name}-${rotation}-prepared`, host, ["prepare"], [before]));
+    const begun = run(`rotation-${rotation}`, first, begin, [before, ...prepared]);
     // No drain for a new Secrets key: some servers cannot read Secrets until all have restarted, so
     // evicted pods would not start.
     const drain = counter === "secretsKey" ? 0 : drainTimeout;

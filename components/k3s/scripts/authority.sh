@@ -11,6 +11,19 @@ readonly authority_kinds="client server request-header etcd/peer etcd/server"
 # SHA-256 of the first certificate of a bundle.
 authority_of() { openssl x509 -noout -fingerprint -sha256 -in "$1" 2>/dev/null | cut -d = -f 2; }
 
+# Makes k3s sign the certificate of port 6443 anew at its next start. After a rotation, k3s trusts only the
+# new root, and its start never ends if it serves a certificate of the old one.
+renew_serving_certificate() { install_text "$authority_tls/dynamic-cert-regenerate" 0600 <<<yes; }
+
+# The cached certificate can be older than the last rotation: earlier releases of k3s started with it.
+renew_outdated_serving_certificate() {
+  local cache=$authority_tls/dynamic-cert.json bundle=$authority_tls/server-ca.crt issuer
+  [[ -s $cache && -s $bundle && $(grep -c 'BEGIN CERTIFICATE' "$bundle") -gt 1 ]] || return 0
+  # A cache that cannot be read is renewed too.
+  issuer=$(sed -n 's/.*"tls\.crt":"\([^"]*\)".*/\1/p' "$cache" | base64 -d | openssl x509 -noout -issuer_hash) || issuer=""
+  [[ -n $issuer && $issuer == "$(openssl x509 -noout -subject_hash -in "$bundle")" ]] || renew_serving_certificate
+}
+
 # The self-signed root of a bundle: the last of k3s's own bundles after a rotation is older still,
 # so it is searched for. A bundle that was never rotated is its own root.
 # Usage: split_root BUNDLE KEYS ROOT_CERTIFICATE ROOT_KEY

@@ -5,6 +5,8 @@
 # ITEM: certificates, certificate-authority, secrets-key
 # Usage: k3s-rotate.sh baseline --counters 'ITEM=N ITEM=N'
 #                          before a server's first start: a new cluster has nothing to rotate
+#        k3s-rotate.sh prepare --item certificate-authority
+#                          on each server, before `begin`: from then on, any restart takes the new authorities
 #        k3s-rotate.sh begin|begin-check --item ITEM --counter N
 #                          once, on one server; prints the mark that tells who has followed
 #        k3s-rotate.sh follow|follow-check --item ITEM --role server|agent [--drain-timeout SECONDS]
@@ -250,6 +252,11 @@ main() {
       baseline "${option[counters]}"
       finish
       ;;
+    prepare)
+      lock
+      renew_serving_certificate
+      finish
+      ;;
     begin)
       lock
       begin "${option[item]}" "${option[counter]}"
@@ -262,7 +269,7 @@ main() {
       finish
       ;;
     verify) verify "${option[item]}" ;;
-    *) fail "unknown verb '$verb': use baseline, begin, follow or verify" ;;
+    *) fail "unknown verb '$verb': use baseline, prepare, begin, follow or verify" ;;
   esac
 }
 

@@ -9,8 +9,8 @@
 #                             is about to begin a cluster, else `fresh`
 #        k3s.sh touch-begin --drain-timeout SECONDS
 #                             before a reboot: refuses when quorum would be lost, saves a snapshot, drains
-#        k3s.sh starting      run by systemd before each start of k3s; see drop_empty_files, drop_first_start
-#                             and sync_images
+#        k3s.sh starting      run by systemd before each start of k3s; see drop_empty_files, drop_first_start,
+#                             renew_outdated_serving_certificate and sync_images
 #        k3s.sh resolver      run by a timer; see choose_resolver
 #        k3s.sh ended         run by systemd whenever a server's k3s has ended; see recover_tokens
 #        k3s.sh touch-end     after it: waits until what is enabled here serves, and uncordons
@@ -18,6 +18,7 @@ source "$(dirname "$0")/lib.sh"
 source "$(dirname "$0")/kubectl.sh"
 source "$(dirname "$0")/etcd.sh"
 source "$(dirname "$0")/service.sh"
+source "$(dirname "$0")/authority.sh"
 source "$(dirname "$0")/installed.sh"
 source "$(dirname "$0")/first-start.sh"
 source "$(dirname "$0")/snapshots.sh"
@@ -377,6 +378,7 @@ main() {
     starting)
       drop_empty_files
       drop_first_start
+      renew_outdated_serving_certificate
       sync_images
       choose_resolver
       ;;

@@ -44,10 +44,11 @@ UNIT
 
 # k3s does not sync its keys, the programs that it unpacks or a snapshot that it packs. A power cut can leave
 # them empty, and k3s never starts with such a key or program; what is missing it makes anew.
+# The file with which k3s asks itself for a new certificate of port 6443 is meant to be empty.
 drop_empty_files() {
   local data=/var/lib/rancher/k3s path
   for path in "$data"/server/{tls,cred,token,db/etcd/name,db/snapshots} "$data"/agent/*.{crt,key}; do
-    [[ ! -e $path ]] || find "$path" -type f -empty -print -delete
+    [[ ! -e $path ]] || find "$path" -type f -empty ! -name dynamic-cert-regenerate -print -delete
   done
   for path in "$data"/data/*; do
     [[ -L $path || ! -d $path/bin || -z $(find "$path/bin" -type f -empty -executable) ]] || rm -rv "$path"

@@ -21,6 +21,9 @@ import { failure, passwordsOf, type ProgramResult } from "../support/run";
 
 const stack = "rotation";
 
+const needsRealK3s =
+  "the stand-in has none of k3s's commands for it: set BRAMBLE_K3S_DIRECTORY to the air-gap directory of a real k3s";
+
 const server = "/var/lib/rancher/k3s/server";
 
 /** One line for each credential of k3s, by which a change of it is seen. */
@@ -30,6 +33,7 @@ async function credentials(): Promise<Record<string, string>> {
     `echo "server-token $(sha256sum </etc/rancher/k3s/server-token)"
      echo "agent-token $(sha256sum </etc/rancher/k3s/agent-token)"
      echo "certificate $(openssl x509 -noout -serial -in ${server}/tls/client-admin.crt)"
+     echo "serving $(openssl s_client -connect 127.0.0.1:6443 </dev/null 2>/dev/null | openssl x509 -noout -serial)"
      echo "authority $(openssl x509 -noout -fingerprint -in ${server}/tls/server-ca.crt)"
      echo "secrets-key $(k3s secrets-encrypt status 2>/dev/null | awk '$1 == "*" {print $NF}')"`,
   );
@@ -45,13 +49,7 @@ describe("rotation of k3s's credentials", () => {
 
   inTurn();
   before(async function () {
-    const { real } = await testedK3s();
-    if (!real) {
-      skipBecause(
-        this,
-        "the stand-in has none of k3s's commands for it: set BRAMBLE_K3S_DIRECTORY to the air-gap directory of a real k3s",
-      );
-    }
+    if (!(await testedK3s()).real) skipBecause(this, needsRealK3s);
     await clusterUp();
     await blank(spare);
     result = await converge({ stack, hosts: [row(spare)] });
@@ -67,11 +65,15 @@ describe("rotation of k3s's credentials", () => {
 
   const cases = [
     ["tokens", { serverToken: 2, agentToken: 2 }, ["server-token", "agent-token"]],
-    ["certificates", { serverToken: 2, agentToken: 2, certificates: 2 }, ["certificate"]],
+    [
+      "certificates",
+      { serverToken: 2, agentToken: 2, certificates: 2 },
+      ["certificate", "serving"],
+    ],
     [
       "authorities",
       { serverToken: 2, agentToken: 2, certificates: 2, certificateAuthority: 2 },
-      ["authority"],
+      ["authority", "serving"],
     ],
     [
       "the key of Secrets",
@@ -173,6 +175,35 @@ chmod 755 /usr/local/sbin/systemctl`;
       assert.equal(await asRoot("bramble-1", word), "kept");
       const cordoned = "k3s kubectl get nodes --output 'jsonpath={.items[*].spec.unschedulable}'";
       assert.equal(await asRoot("bramble-1", cordoned), "");
+    },
+  );
+});
+
+describe("a rotation of the certificate authorities", () => {
+  before(async function () {
+    if (!(await testedK3s()).real) skipBecause(this, needsRealK3s);
+    await clusterUp();
+  });
+
+  it(
+    fault(
+      "power cut during a rotation",
+      "before any server has restarted, all of them start again",
+    ),
+    async () => {
+      const authority = (name: string) =>
+        asRoot(name, "sha256sum </var/lib/rancher/k3s/agent/server-ca.crt");
+      const old = await authority("bramble-4");
+      const cut = async () => {
+        await Promise.all(clusterNames.map((name) => powerCut(lab, name)));
+        await Promise.all(clusterNames.map((name) => boot(lab, name)));
+        assert.deepEqual(await settledNodes(), whole);
+      };
+      changeK3s({}, { certificateAuthority: 2 });
+      await converge(clusterStack(), { "bramble-1-certificate-authority-2": cut });
+      assert.deepEqual(await settledNodes(), whole);
+      const now = new Set(await Promise.all(clusterNames.map(authority)));
+      assert.ok(now.size === 1 && !now.has(old));
     },
   );
 });

@@ -350,6 +350,34 @@ describe("k3s-rotate.sh and authority.sh", () => {
   );
 
   it(
+    "has k3s renew the certificate of port 6443 when it was asked to, or when an earlier authority has signed it",
+    onHost((host) => {
+      const tls = `${dataFolder}/server/tls`;
+      const request = `${tls}/dynamic-cert-regenerate`;
+      host.sh(`mkdir -p ${tls}; cd ${tls}
+        for name in old new; do
+          openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=$name \\
+            -keyout $name.key -out $name.crt
+        done`);
+      const isRenewed = (signer: string, bundle: string, before = "true") => {
+        host.sh(`cd ${tls}; rm -f ${request}; cat ${bundle} >server-ca.crt
+          echo '{"data":{"tls.crt":"'$(base64 -w0 ${signer})'","tls.key":"a2V5"}}' >dynamic-cert.json
+          ${before}`);
+        succeeded(host.script("k3s.sh", ["starting"]));
+        return host.exists(request);
+      };
+      assert.equal(isRenewed("old.crt", "old.crt"), false);
+      assert.equal(isRenewed("new.crt", "new.crt old.crt"), false);
+      assert.equal(isRenewed("old.crt", "new.crt old.crt"), true);
+      assert.equal(isRenewed("old.key", "new.crt old.crt"), true);
+      // k3s's own request is an empty file.
+      assert.equal(isRenewed("old.crt", "old.crt", `touch ${request}`), true);
+      const prepare = "/usr/local/lib/bramble/k3s-rotate.sh prepare --item certificate-authority";
+      assert.equal(isRenewed("old.crt", "old.crt", prepare), true);
+    }),
+  );
+
+  it(
     "rotates the key of Secrets although an earlier run could not note the old one",
     onHost((host) => {
       startServer(host);

@@ -52,6 +52,12 @@ describe("rotation", () => {
     assert.ok(needsOf(rest, "rotation-secrets-key-2").has("rotation-certificates-2-verified"));
   });
 
+  it("prepares every server before it begins with new authorities", () => {
+    const needs = needsOf(rest, "rotation-certificate-authority-3");
+    for (const name of ["pi-1", "pi-2", "pi-3"])
+      assert.ok(needs.has(`${name}-certificate-authority-3-prepared`), name);
+  });
+
   it("lets node after node follow, servers first, each with the mark of the rotation", () => {
     const order = ["pi-1", "pi-2", "pi-3", "pi-4"];
     for (const item of ["certificates-2", "certificate-authority-3"]) {

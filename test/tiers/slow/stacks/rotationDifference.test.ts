@@ -257,7 +257,12 @@ const touched: Partial<Record<InventoryName, readonly [Sections, string[] | "eve
   ],
   certificateAuthority: [
     onHostsAlone,
-    ["kubeconfig", ...followed("certificate-authority-2"), ...onHosts("certificate-authority-2")],
+    [
+      "kubeconfig",
+      ...followed("certificate-authority-2"),
+      ...onHosts("certificate-authority-2"),
+      ...onHosts("certificate-authority-2-prepared").slice(0, 3),
+    ],
   ],
   secretsKey: [
     onHostsAlone,
