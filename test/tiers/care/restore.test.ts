@@ -23,16 +23,17 @@ async function units(): Promise<string[]> {
   return Promise.all(servers.map((name) => asRoot(name, ask)));
 }
 
-/** A copy of a server's snapshot, changed by a Perl substitution, with a digest that fits again. */
+/** An unzipped copy of a server's snapshot, changed by a Perl substitution, with a digest that fits again. */
 async function changedSnapshot(on: string, name: string, change: string): Promise<string> {
   const copy = `changed-${on}-${String(Date.now())}`;
   await asRoot(
     on,
     `cd /var/lib/rancher/k3s/server/db/snapshots
-     head -c -32 ${name} | perl -0777 -pe '${change}' >.changed
-     ! cmp -s -n "$(stat -c %s .changed)" ${name} .changed
+     bash -c 'source /usr/local/lib/bramble/lib.sh; source /usr/local/lib/bramble/snapshots.sh; content_of ${name}' >.whole
+     head -c -32 .whole | perl -0777 -pe '${change}' >.changed
+     ! cmp -s -n "$(stat -c %s .changed)" .whole .changed
      openssl dgst -sha256 -binary .changed | cat .changed - >${copy}
-     rm .changed`,
+     rm .whole .changed`,
   );
   return copy;
 }
