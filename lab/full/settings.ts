@@ -20,7 +20,7 @@ const operatorCertificate = `{{- $name := "kube-prometheus-stack-operator" }}
 apiVersion: v1
 kind: Secret
 metadata: { name: kube-prometheus-stack-admission }
-data: { ca: {{ b64enc .Cert }}, cert: {{ b64enc .Cert }}, key: {{ b64enc .Key }} }
+data: { ca.crt: {{ b64enc .Cert }}, tls.crt: {{ b64enc .Cert }}, tls.key: {{ b64enc .Key }} }
 {{- end }}`;
 
 /** What `lab up --full` changes in the stack file. The values fit the real charts too. */
@@ -38,6 +38,7 @@ export const fullValues = {
           ...tagged("operator"),
           prometheusConfigReloader: tagged("reloader"),
           admissionWebhooks: off,
+          tls: { secretName: "kube-prometheus-stack-admission" },
         },
         extraManifests: [operatorCertificate],
         "kube-state-metrics": tagged("stateMetrics"),
