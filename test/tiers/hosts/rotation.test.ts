@@ -194,14 +194,15 @@ describe("a rotation of the certificate authorities", () => {
       const authority = (name: string) =>
         asRoot(name, "sha256sum </var/lib/rancher/k3s/agent/server-ca.crt");
       const old = await authority("bramble-4");
+      let afterCut: string[] = [];
       const cut = async () => {
         await Promise.all(clusterNames.map((name) => powerCut(lab, name)));
         await Promise.all(clusterNames.map((name) => boot(lab, name)));
-        assert.deepEqual(await settledNodes(), whole);
+        afterCut = await settledNodes();
       };
       changeK3s({}, { certificateAuthority: 2 });
       await converge(clusterStack(), { "bramble-1-certificate-authority-2": cut });
-      assert.deepEqual(await settledNodes(), whole);
+      assert.deepEqual([afterCut, await settledNodes()], [whole, whole]);
       const now = new Set(await Promise.all(clusterNames.map(authority)));
       assert.ok(now.size === 1 && !now.has(old));
     },
