@@ -5,6 +5,7 @@
 
 readonly authority_tls=/var/lib/rancher/k3s/server/tls
 readonly authority_new=/var/lib/rancher/k3s/server/bramble-rotate-ca
+readonly authority_leaving=/var/lib/rancher/k3s/server/bramble-leaving-ca
 readonly authority_days=7300
 readonly authority_kinds="client server request-header etcd/peer etcd/server"
 
@@ -15,11 +16,26 @@ authority_of() { openssl x509 -noout -fingerprint -sha256 -in "$1" 2>/dev/null |
 # new root, and its start never ends if it serves a certificate of the old one.
 renew_serving_certificate() { install_text "$authority_tls/dynamic-cert-regenerate" 0600 <<<yes; }
 
+# Any start uses that request up, also one before the new authority is there. So each start with today's bundle
+# repeats it, until this server has followed the rotation.
+prepare_for_new_authority() {
+  local digest
+  digest=$(sha256sum <"$authority_tls/server-ca.crt")
+  install_text "$authority_leaving" 0600 <<<"$digest"
+  renew_serving_certificate
+}
+
 # The cached certificate can be older than the last rotation: earlier releases of k3s started with it.
 renew_outdated_serving_certificate() {
   local cache=$authority_tls/dynamic-cert.json bundle=$authority_tls/server-ca.crt issuer
-  [[ -s $cache && -s $bundle && $(grep -c 'BEGIN CERTIFICATE' "$bundle") -gt 1 ]] || return 0
-  # A cache that cannot be read is renewed too.
+  # k3s does not start with a cache that is cut off, and makes a missing one anew.
+  [[ ! -e $cache ]] || grep -qa '"tls\.key":".*}$' "$cache" || rm "$cache"
+  [[ -s $bundle ]] || return 0
+  if [[ -e $authority_leaving && $(sha256sum <"$bundle") == "$(<"$authority_leaving")" ]]; then
+    renew_serving_certificate
+    return
+  fi
+  [[ -s $cache && $(grep -c 'BEGIN CERTIFICATE' "$bundle") -gt 1 ]] || return 0
   issuer=$(sed -n 's/.*"tls\.crt":"\([^"]*\)".*/\1/p' "$cache" | base64 -d | openssl x509 -noout -issuer_hash) || issuer=""
   [[ -n $issuer && $issuer == "$(openssl x509 -noout -subject_hash -in "$bundle")" ]] || renew_serving_certificate
 }

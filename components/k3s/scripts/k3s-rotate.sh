@@ -254,7 +254,7 @@ main() {
       ;;
     prepare)
       lock
-      renew_serving_certificate
+      prepare_for_new_authority
       finish
       ;;
     begin)
@@ -266,6 +266,7 @@ main() {
       mark=$(first_line)
       lock
       follow "${option[item]}" "${option[role]}" "$mark"
+      [[ $mode == check || ${option[item]} != certificate-authority ]] || rm -f "$authority_leaving"
       finish
       ;;
     verify) verify "${option[item]}" ;;

@@ -354,6 +354,7 @@ describe("k3s-rotate.sh and authority.sh", () => {
     onHost((host) => {
       const tls = `${dataFolder}/server/tls`;
       const request = `${tls}/dynamic-cert-regenerate`;
+      startServer(host);
       host.sh(`mkdir -p ${tls}; cd ${tls}
         for name in old new; do
           openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=$name \\
@@ -361,7 +362,7 @@ describe("k3s-rotate.sh and authority.sh", () => {
         done`);
       const isRenewed = (signer: string, bundle: string, before = "true") => {
         host.sh(`cd ${tls}; rm -f ${request}; cat ${bundle} >server-ca.crt
-          echo '{"data":{"tls.crt":"'$(base64 -w0 ${signer})'","tls.key":"a2V5"}}' >dynamic-cert.json
+          echo '{"data":{"tls.crt":"'$(base64 -w0 ${signer})'","tls.key":"a2V5"},"type":"kubernetes.io/tls"}' >dynamic-cert.json
           ${before}`);
         succeeded(host.script("k3s.sh", ["starting"]));
         return host.exists(request);
@@ -374,6 +375,19 @@ describe("k3s-rotate.sh and authority.sh", () => {
       assert.equal(isRenewed("old.crt", "old.crt", `touch ${request}`), true);
       const prepare = "/usr/local/lib/bramble/k3s-rotate.sh prepare --item certificate-authority";
       assert.equal(isRenewed("old.crt", "old.crt", prepare), true);
+      // Each start uses the request up, and k3s takes the new authority only after this script.
+      assert.equal(isRenewed("old.crt", "old.crt"), true);
+      assert.equal(isRenewed("new.crt", "new.crt old.crt"), false);
+      // A new cluster and a new server are prepared too, and have nothing to follow.
+      const follow = ["follow", "--item", "certificate-authority", "--role", "server"];
+      succeeded(host.script("k3s-rotate.sh", follow, "none\n"));
+      assert.equal(isRenewed("old.crt", "old.crt"), false);
+      assert.ok(host.exists(`${tls}/dynamic-cert.json`));
+      // k3s reads its cache before it renews, and does not start if that is no JSON.
+      for (const damage of ["truncate --size -3", "truncate --size 99", "shred --zero -n 0"]) {
+        isRenewed("old.crt", "old.crt", `${damage} dynamic-cert.json`);
+        assert.ok(!host.exists(`${tls}/dynamic-cert.json`), damage);
+      }
     }),
   );
 
