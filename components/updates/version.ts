@@ -263,6 +263,12 @@ export async function leavingSecrets(
   return Object.fromEntries(leaving.map((one) => [historyKey(...one), live?.data?.[one[0]]]));
 }
 
+/** An earlier pod on the hosts where its app runs now. The host of that time may be gone. */
+export function placedLike(live: Controller, earlier: Template): Template {
+  const { nodeSelector, tolerations } = podTemplate(live).spec ?? {};
+  return { ...earlier, spec: { ...earlier.spec, nodeSelector, tolerations } };
+}
+
 /**
  * Gives an app an earlier version without Pulumi. {@link revertedAnnotation} makes the next
  * `pulumi up` apply the stack file again, and run `before` again.
@@ -277,9 +283,7 @@ export async function revertTo(cluster: Cluster, version: Version, app: Controll
   if (files) await upsert(cluster, path, (live) => ({ ...live, data: files }));
   // The app's volumes may have moved to another host since, and they do not move back.
   const hosts = await hostsOfVolumes(cluster.api, { metadata: { namespace }, spec: template.spec });
-  await change<Controller>(cluster, controllerPath(app), (live) => {
-    const { nodeSelector, tolerations } = podTemplate(live).spec ?? {};
-    const spec = { ...template.spec, ...(hosts.length > 0 && { nodeSelector, tolerations }) };
-    return withTemplate(live, { ...template, spec });
-  });
+  await change<Controller>(cluster, controllerPath(app), (live) =>
+    withTemplate(live, hosts.length > 0 ? placedLike(live, template) : template),
+  );
 }

@@ -2,9 +2,14 @@ import { readHistory, rollbackTargets } from "../../components/updates/checkpoin
 import { type Controller, groupOf, namesOf, podTemplate } from "../../components/updates/deployed";
 import { planReverts, revertApps } from "../../components/updates/replaceData";
 import { Stops, stoppedWithHolds } from "../../components/updates/Stops";
-import { checkRevert, differs, imageOf, revertTo } from "../../components/updates/version";
+import {
+  checkRevert,
+  differs,
+  imageOf,
+  placedLike,
+  revertTo,
+} from "../../components/updates/version";
 import { list } from "../../components/cluster/api";
-import { hostsOfVolumes } from "../../components/cluster/rollout/hosts";
 import { applicationOf } from "../../components/gitops/renderAppsDelivery";
 import { pause } from "../gitops/applications";
 import { editStackFile, placeFor } from "../lib/stackFile/edit";
@@ -58,18 +63,14 @@ export async function rollBack(
   const current = podTemplate(live);
   const records = await stoppedWithHolds(cluster);
   if (records.some(([, { hold }]) => hold?.app === name)) return startAsItIs(app, confirm);
-  // A volume does not move back, so its app's former host makes no earlier version.
-  const hosts = await hostsOfVolumes(cluster.api, { metadata: { namespace }, spec: current.spec });
-  const compared = (one: typeof current) =>
-    hosts.length > 0 ? { ...one, spec: { ...one.spec, nodeSelector: {}, tolerations: [] } } : one;
   const template = (
     await list<Controller>(cluster.api, `/apis/apps/v1/namespaces/${namespace}/replicasets`)
   )
     .filter(({ metadata }) => metadata.labels?.[nameLabel] === name)
     .sort((a, b) => revisionOf(b) - revisionOf(a))
-    .map(podOf)
-    // Skip ReplicaSets that differ only by a restart or a rotated secret.
-    .find((one) => differs(compared(one), compared(current), ["pod", "files"]));
+    .map((one) => placedLike(live, podOf(one)))
+    // Skip ReplicaSets that differ only by a restart, a rotated secret or their host.
+    .find((one) => differs(one, placedLike(live, current), ["pod", "files"]));
   if (template === undefined) throw new Error(`the cluster has no earlier version of ${name}`);
   const history = await readHistory(cluster, name);
   const recorded = rollbackTargets(history)

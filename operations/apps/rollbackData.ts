@@ -17,7 +17,7 @@ import {
 } from "../../components/updates/deployed";
 import { checkpointBackups, revertApps, planReverts } from "../../components/updates/replaceData";
 import { awaitStarted, Stops } from "../../components/updates/Stops";
-import { differs, imageOf, type Version } from "../../components/updates/version";
+import { differs, imageOf, placedLike, type Version } from "../../components/updates/version";
 import type { Config } from "../../config/schema";
 import { messageOf } from "../lib/messageOf";
 import { recordRun } from "../lib/records/records";
@@ -164,7 +164,12 @@ export async function rollBackData(
       )
     )
       updated.push(one.name);
-  const reverts = await planReverts(cluster, checkpoint, group, updated);
+  const reverts = (await planReverts(cluster, checkpoint, group, updated)).map(
+    ({ live, version }) => ({
+      live,
+      version: { ...version, template: placedLike(live, version.template) },
+    }),
+  );
   const chosenBackups = checkpointBackups(checkpoint, group);
   const edits = Object.fromEntries(
     reverts.flatMap(({ live, version }) =>

@@ -190,6 +190,22 @@ describe("a rollback after a move stays on the new host", () => {
           await home.check();
           assert.deepEqual(cluster.serving("shop"), ["acme/shop:1 1"]);
         }));
+
+  for (const command of [rollBack, rollBackData])
+    it(`also if the volume is on the NAS${command === rollBack ? "" : ", with the data"}`, () =>
+      withHousehold(shopWith({ node: "pi-2" }, { shared: true }), async (home) => {
+        const { cluster, stack } = home;
+        cluster.isWritten = command === rollBack;
+        for (const node of ["pi-2", "pi-3"])
+          await home.deploy(shopWith({ node }, { shared: true }, "2"));
+        const agree = () => Promise.resolve(true);
+        assert.equal((await stack.command("shop", (app) => command(app, agree))).error, "");
+        await stack.settle();
+        assert.deepEqual(cluster.serving("shop"), ["acme/shop:1 1"]);
+        assert.partialDeepStrictEqual(cluster.get("deployments", "apps", "shop")?.spec, {
+          template: { spec: { nodeSelector: { "kubernetes.io/hostname": "pi-3" } } },
+        });
+      }));
 });
 
 describe("the preview of a move", () => {
