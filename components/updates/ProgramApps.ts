@@ -14,7 +14,7 @@ import {
   storageOf,
   withoutCanary,
 } from "./deployed";
-import { differs, type ConfigMapOrSecret } from "./version";
+import { differs, needsBackup, type ConfigMapOrSecret } from "./version";
 
 type Named = Pick<NonNullable<Recorded["inputs"]>, "kind" | "metadata">;
 
@@ -66,7 +66,7 @@ export async function lacksFiles(api: Api, configMap: Named): Promise<boolean> {
  * What a run does to an app.
  *
  * - `added`: the cluster does not have it.
- * - `version`: it gets another image, command, variable, file or secret.
+ * - `version`: it gets another image, command, variable, file or secret, or loses a volume.
  * - `pod`: it gets other limits, probes or the like, or was stopped.
  * - `removed`: it is deleted at the end of the run.
  * - `none`: its pod stays as it is.
@@ -147,7 +147,7 @@ export class ProgramApps {
     if (live === undefined) return "added";
     // The checksum of the secrets is an output. A preview does not know that of new ones.
     const template = (await valueOf<object>(podTemplate(wanted))) ?? {};
-    if (differs(template, podTemplate(live))) return "version";
+    if (needsBackup(template, podTemplate(live))) return "version";
     const recorded = podTemplate({ spec: {}, ...this.recordedAs(key)?.inputs } as Controller);
     const isSame =
       controllerPath(live) === controllerPath(wanted) &&

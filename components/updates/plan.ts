@@ -14,7 +14,7 @@ import type { Group } from "./Group";
 import type { Scope } from "./obstacle";
 import type { Step } from "./Order";
 import { writesFiles } from "./ProgramApps";
-import { differs } from "./version";
+import { needsBackup } from "./version";
 
 /** An app that runs, as a step of Pulumi finds it. */
 export interface Found {
@@ -46,9 +46,9 @@ export interface Plan {
   readonly whyNoBackup: string | undefined;
 }
 
-/** Whether a step migrates the app's data, or gives it another image, command, variable, file or secret. */
+/** Whether a step migrates the app's data, gives it another version, or takes a volume away. */
 export const isNewVersion = ({ step, template, live }: Found): boolean =>
-  step.part === "before" || differs(template, podTemplate(live));
+  step.part === "before" || needsBackup(template, podTemplate(live));
 
 /** Whether a step belongs to an update. Other changes of a pod do too, but a preview leaves them out. */
 export const isUpdate = (found: Found, isPreview: boolean): boolean =>

@@ -10,6 +10,7 @@ import {
   type Controller,
   controllerPath,
   podTemplate,
+  storageOf,
   type Template,
   withTemplate,
 } from "./deployed";
@@ -77,6 +78,18 @@ export function differs(
 ): boolean {
   // Ignore the order of keys: kubectl sorts them, and the API server does not.
   return compared.some((part) => !isDeepStrictEqual(parts[part](one), parts[part](other)));
+}
+
+/**
+ * Whether a step to the `wanted` template needs a backup first: it brings another version, or takes
+ * away a volume whose last writes would otherwise be in no backup.
+ */
+export function needsBackup(wanted: Template, live: Template): boolean {
+  const kept = storageOf(wanted).folders.map(({ claim }) => claim);
+  return (
+    differs(wanted, live) ||
+    storageOf(live).folders.some(({ claim, readOnly }) => !readOnly && !kept.includes(claim))
+  );
 }
 
 export const imageOf = ({ template }: Pick<Version, "template">): string =>
