@@ -11,6 +11,7 @@ import { databasesOf, stackWorkloads, wantedClaims } from "../workloads/workload
 import { restorerNamespace } from "../workloads/backups";
 import { backedUpData } from "./observeData";
 import { compareData } from "./compareData";
+import { refusedEmptyStarts } from "./emptyStarts";
 import { onFormerNfsServers } from "./nfsServers";
 import { lostVolumes } from "../volumeMoves/lostNfs";
 import { refusedMoves } from "../volumeMoves/VolumeMoves";
@@ -25,10 +26,17 @@ export async function checkData(config: Config, api: Api): Promise<string[]> {
   const tags = databasesOf(workloads).map(({ tag }) => tag);
   const gone = config.hosts.flatMap(({ name, state }) => (state === "gone" ? name : []));
   const isLost = await lostVolumes(config, api);
-  const { errors, warnings } = await compareData(api, wantedClaims(workloads), tags, isLost);
+  const { errors, warnings } = await compareData(
+    api,
+    wantedClaims(workloads),
+    tags,
+    isLost,
+    config.apps,
+  );
   const postgres = await comparePostgres(config, api);
   errors.push(...postgres.errors, ...(await refusedMoves(config, api)));
   errors.push(...(await refusedTaints(config, api)), ...(await refusedCharts(config, api)));
+  errors.push(...(await refusedEmptyStarts(config, api)));
   errors.push(...(await refusedPins(api, wantedClaims(workloads), gone)));
   warnings.push(...postgres.warnings, ...(await onFormerNfsServers(config, api)));
   for (const release of gone.length > 0 ? ownReleases(config) : [])

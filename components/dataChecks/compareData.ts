@@ -5,6 +5,7 @@ import { type Database, pathOf, type Stored } from "../cluster/kinds.ts";
 import type { WantedClaim } from "../backup/settings";
 import type { Sparse } from "../shared/sparse";
 import type { Volume } from "../volumeMoves/claims";
+import type { Apps } from "../../config/apps/schema";
 import { mebibytesOf } from "../../config/values/quantity";
 
 type Claim = Stored & Sparse<Pick<core.v1.PersistentVolumeClaim, "metadata" | "spec">>;
@@ -14,12 +15,14 @@ type Claim = Stored & Sparse<Pick<core.v1.PersistentVolumeClaim, "metadata" | "s
  * take. Warnings name data that no app uses any more.
  *
  * @param isLost whether a volume is replaced by an empty one, which may have any size.
+ * @param apps the user's apps in the stack file.
  */
 export async function compareData(
   api: Api,
   wanted: readonly WantedClaim[],
   databaseTags: readonly string[],
   isLost: (volume: Volume | undefined) => boolean = () => false,
+  apps: Apps = {},
 ) {
   const [claims, volumes, databases, accounts] = await Promise.all([
     list<Claim>(api, "/api/v1/persistentvolumeclaims"),
@@ -42,9 +45,11 @@ export async function compareData(
   // `pulumi up` itself discards the claim into which an interrupted move was copying.
   const isLeft = (one: Sparse<core.v1.ObjectReference>) =>
     !wantedFor(one) && !one.name?.endsWith(".incoming");
-  const orphanWarning = (kind: string, name: string, app?: string) => {
-    const first = app !== undefined && name.startsWith(app) ? app : "<its first name>";
-    return `The ${kind} ${name} belongs to no app and is not backed up any more. Renamed the app? Add \`formerly: ${first}\` to it. To delete it: bramble apps delete ${app ?? name}`;
+  const orphanWarning = (kind: string, name: string, app = name) => {
+    const [what, deletion] = [`The ${kind} ${name}`, `bramble apps delete ${app}`];
+    return Object.hasOwn(apps, app)
+      ? `${what} is kept, but ${app} no longer uses it, so it gets no more backups. To use it again, put its line back. To delete only what ${app} does not use: ${deletion}`
+      : `${what} belongs to no app. It is kept, but gets no more backups. To delete it: ${deletion}`;
   };
   const unused = claims
     .filter(({ metadata }) => metadata.labels?.["app.kubernetes.io/part-of"] === "media-stack")
@@ -77,11 +82,11 @@ export async function compareData(
           metadata.annotations?.["pulumi.com/waitFor"] &&
           !databaseTags.includes(databaseTag(metadata.name)),
       )
-      .map(({ metadata: { name } }) => orphanWarning("database", name, name)),
+      .map(({ metadata: { name } }) => orphanWarning("database", name)),
     ...accounts.flatMap(({ metadata: { name: tag, labels } }) => {
       const name = tag.slice(databaseTag("", "mariadb").length);
       return labels?.["app.kubernetes.io/component"] === "account" && !databaseTags.includes(tag)
-        ? orphanWarning("database", name, name)
+        ? orphanWarning("database", name)
         : [];
     }),
   ];

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { compareData } from "../../../components/dataChecks/compareData";
+import { emptyApp } from "../../../config/apps/schema";
 
 /** An API that answers by the last word of a path. */
 const apiWith = (answers: Record<string, object | undefined>) => (path: string) => {
@@ -18,17 +19,16 @@ describe("what `pulumi up` says of unused data", () => {
     assert.match(warnings.join(), /no longer uses lidarr\. .* not backed up any more; they stay/);
   });
 
-  it("names only a former name that the data goes by", async () => {
-    const labels = { "app.kubernetes.io/part-of": "apps", "app.kubernetes.io/name": "diary" };
-    const spec = { resources: { requests: { storage: "1Gi" } } };
-    const items = ["diary-data", "notes-data"].map((name) => ({
-      metadata: { name, labels },
-      spec,
-    }));
-    const { warnings } = await compareData(apiWith({ persistentvolumeclaims: { items } }), [], []);
-    assert.deepEqual(
-      warnings.map((line) => /formerly: (.*?)`/.exec(line)?.[1]),
-      ["diary", "<its first name>"],
-    );
+  it("is to put the line back if the app is still there, and not otherwise", async () => {
+    const labels = { "app.kubernetes.io/part-of": "apps", "app.kubernetes.io/name": "notes" };
+    const items = [{ metadata: { name: "notes-uploads", labels } }];
+    const api = apiWith({ persistentvolumeclaims: { items } });
+    const said = async (apps = {}) => (await compareData(api, [], [], undefined, apps)).warnings;
+    assert.deepEqual(await said({ notes: emptyApp("acme/notes:1") }), [
+      "The volume notes-uploads is kept, but notes no longer uses it, so it gets no more backups. To use it again, put its line back. To delete only what notes does not use: bramble apps delete notes",
+    ]);
+    assert.deepEqual(await said(), [
+      "The volume notes-uploads belongs to no app. It is kept, but gets no more backups. To delete it: bramble apps delete notes",
+    ]);
   });
 });

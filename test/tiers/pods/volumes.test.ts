@@ -15,11 +15,9 @@ describe("the volume of an app", () => {
   inTurn();
   before(diaryIsBackedUp);
 
-  it("says in a preview what a rename leaves behind, and that a volume cannot shrink", async () => {
+  it("refuses in a preview a rename that would leave it behind, and a smaller size", async () => {
     writeApps({ journal: diary });
-    const said = await pulumi(["preview"]);
-    assert.match(said, /The volume diary-data belongs to no app.*`formerly: diary`/);
-    assert.match(said, /The database diary belongs to no app/);
+    await assert.rejects(pulumi(["preview"]), /journal would start empty.*`formerly: diary`/);
     writeApps({ diary: { ...diary, volumes: { "/data": { size: "1Gi" } } } });
     await assert.rejects(
       pulumi(["preview"]),
