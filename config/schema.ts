@@ -1,5 +1,7 @@
 import { z } from "zod";
 import { apps } from "./apps/schema";
+import { withDumps } from "./apps/servers";
+import { edition } from "./edition";
 import { charts } from "./sections/charts";
 import { delivery } from "./sections/delivery";
 import { media } from "./sections/media";
@@ -25,7 +27,7 @@ export const configSchema = z.strictObject({
   ...hostSections.shape,
   platform: platform.prefault({}).describe("The platform's releases."),
   media: media.prefault({}).describe("The media stack."),
-  apps: apps.default({}).describe("Your own apps, by name."),
+  apps: apps.overwrite(withDumps).default({}).describe("Your own apps, by name."),
   releases: releases.default({}).describe("Your own Helm charts, by the name of the release."),
   services: services.prefault({}).describe("What your apps use: databases and the like."),
   ops: ops.prefault({}).describe("Probes, the status page and the apps' backups."),

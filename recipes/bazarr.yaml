@@ -36,4 +36,4 @@ apps:
       # The paths must be Radarr's and Sonarr's, so repeat each entry of media.volumes here.
       # Bazarr writes each subtitle beside its video.
       /data: { media: true }
-      # /nas: { nfs: "192.168.1.5:/export/library" }
+      # /nas: { nfs: "192.168.1.5:/export/library", backup: false }

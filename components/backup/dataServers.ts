@@ -7,7 +7,7 @@ import { dataProgramOf } from "../../catalogue/databases";
 export const isServerImage = (image: string): boolean => dataProgramOf(image) !== undefined;
 
 export const isDataServer = (row: OwnAppConfig | undefined): boolean =>
-  row !== undefined && (row.dump !== undefined || isServerImage(row.image));
+  row !== undefined && (Boolean(row.dump) || isServerImage(row.image));
 
 /**
  * The apps that can reach a server. They need not have any data of their own.

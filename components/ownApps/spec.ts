@@ -214,7 +214,7 @@ export function ownAppSpec(
     ...(row.networks.length > 0 && { networks: networksOf(all, name, row) }),
     pod: {
       ...resolverOf(all, row, surroundings.dns),
-      ...((servesDns(row) || row.dump !== undefined) && surroundings.priority),
+      ...((servesDns(row) || Boolean(row.dump)) && surroundings.priority),
       ...(node !== undefined && { nodeSelector: { "kubernetes.io/hostname": node } }),
       ...(isAtOtherSite && { tolerations: [...siteTolerations] }),
       ...(companions.affinity && { affinity: companions.affinity }),

@@ -52,7 +52,7 @@ function hostsIn(row: OwnAppConfig): string[] {
 function roleOf(name: string, row: OwnAppConfig): Relations["role"] {
   const { image, command = [], args = [] } = row;
   const program = programOf(command[0] ?? image).replace(/^(ba)?sh$/, programOf(image));
-  if (row.dump !== undefined) return "database";
+  if (row.dump) return "database";
   // The import runs a service that does its work and ends in the init containers of such a pod.
   if (command.join(" ") === "sleep 2147483647" && lastingSidecars(row).length === 0) return "task";
   if (row.schedule !== undefined) return "worker";
@@ -83,7 +83,7 @@ function activeSidecarOf(app: string, row: OwnAppConfig): string | undefined {
   return lastingSidecars(row).find(([name, { image, dump }]) => {
     const program = programOf(image);
     if (isTunnelImage(image) || /tailscale|netbird|zerotier/.test(program)) return true;
-    if (dump ?? kindOfImage(image)) return false;
+    if (dump || kindOfImage(image)) return false;
     if (isPassive(program) || isProxy(program)) return false;
     return (
       program === programOf(row.image) ||
@@ -107,11 +107,11 @@ export function databaseApps(apps: Apps): Map<string, string[]> {
       .concat(isProxy(programOf(row.image)) ? [] : fileTextsOf(row))
       .flatMap((text) => text.split(/[^\w-]+/));
   const found = new Map(rows.map(([name]) => [name, new Array<string>()]));
-  for (const [server, serverRow] of rows.filter(([, { dump }]) => dump !== undefined)) {
+  for (const [server, serverRow] of rows.filter(([, { dump }]) => dump)) {
     const identifiers = [server, ...serverRow.aliases, ...secretsOf(serverRow)];
     const reaching = rows.filter(
       ([name, row]) =>
-        row.dump === undefined &&
+        !row.dump &&
         roleOf(name, row) !== "passive" &&
         (row.uses.includes(server) || shareNetwork(row, serverRow)),
     );

@@ -129,7 +129,9 @@ export const volume = z.strictObject({
   backup: z
     .boolean()
     .default(true)
-    .describe("With `size`: back it up. `false`: for large files that you have elsewhere."),
+    .describe(
+      "With `size`: back it up. `false`: for large files that you have elsewhere. A writable `nfs` or `hostPath` needs `false`.",
+    ),
   name: dnsLabel
     .optional()
     .describe(
@@ -192,16 +194,17 @@ const dump = z
   .union(
     [
       z.enum(dumpPresets),
+      z.literal(false),
       z.strictObject({ save: argument.min(1), load: argument.min(1), folder: absolutePath }),
     ],
     complaint(
-      `is no kind of dump (${dumpPresets.join(", ")}, or { folder: /data, save: [<command>], load: [<command>] })`,
+      `is no kind of dump (${dumpPresets.join(", ")}, false, or { folder: /data, save: [<command>], load: [<command>] })`,
     ),
   )
-  .meta({ expected: "a kind of server, or commands" })
+  .meta({ expected: "a kind of server, false, or commands" })
   .optional()
   .describe(
-    "For a database server: back up a dump instead of its files, and restore from it. `postgres`, `mariadb`, `mysql`, `mongodb`, or `{ folder, save, load }` with commands of your own.",
+    "For a database server: back up a dump instead of its files, and restore from it. `postgres`, `mariadb`, `mysql`, `mongodb`, or `{ folder, save, load }` with commands of your own. `false`: back up its files. Default: the kind of its image, if that is an official one.",
   );
 
 export const hold = z

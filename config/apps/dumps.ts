@@ -1,11 +1,10 @@
 import { posix } from "node:path";
 import { type ContainerConfig, variablesOf } from "./container";
-import { containerPath, containersOf, type OwnAppConfig, portOf } from "./schema";
+import { type Apps, containerPath, containersOf, type OwnAppConfig, portOf } from "./schema";
 import { folderOf, mountsOf, ownClaims } from "./volumes";
 import { kindOfImage, layoutsOf, type ServerKind } from "./databaseImages";
 import { databaseServers, processesOf } from "../../catalogue/databases";
 import { problem, type Problems } from "../problems/problems";
-import type { Config } from "../schema";
 
 const serverPath = String.raw`(\S*/)?(${processesOf(databaseServers)})`;
 const serverProgram = new RegExp(`^${serverPath}$`);
@@ -43,7 +42,10 @@ export const givenFolder = (container: ContainerConfig, kind: ServerKind): strin
     ? variablesOf(container.environment)["PGDATA"]
     : option(container, "--datadir|--dbpath");
 
-function dataFolder(container: ContainerConfig, dump: NonNullable<ContainerConfig["dump"]>) {
+function dataFolder(
+  container: ContainerConfig,
+  dump: Exclude<ContainerConfig["dump"], false | undefined>,
+) {
   if (typeof dump !== "string") return dump.folder;
   // From PostgreSQL 18 on, the path of the data folder contains the major version.
   const versioned = Object.keys(container.volumes).find(
@@ -66,7 +68,7 @@ function serverPort(
 export function dumpsOf(app: string, row: OwnAppConfig) {
   return containersOf(row).flatMap(([sidecar, container]) => {
     const { dump } = container;
-    if (dump === undefined) return [];
+    if (!dump) return [];
     const folder = posix.resolve("/", dataFolder(container, dump));
     // dump.sh reads PostgreSQL's data folder from the image. Here, only the image's tag can tell
     // it.
@@ -86,7 +88,7 @@ export function dumpsOf(app: string, row: OwnAppConfig) {
   });
 }
 
-export const allDumps = (apps: Config["apps"]) =>
+export const allDumps = (apps: Apps) =>
   Object.entries(apps).flatMap(([app, row]) => dumpsOf(app, row));
 
 /**
@@ -95,7 +97,10 @@ export const allDumps = (apps: Config["apps"]) =>
  * @param reported paths that already have a problem. If a container's volume is among them, its
  * dump is not checked.
  */
-export function* dumpProblems({ apps }: Config, reported: readonly string[] = []): Problems {
+export function* dumpProblems(
+  { apps }: { readonly apps: Apps },
+  reported: readonly string[] = [],
+): Problems {
   const dumpOfClaim = new Map<string, string>();
   for (const { app, row, sidecar, container, dump, folder, mount } of allDumps(apps)) {
     if (reported.some((one) => one.startsWith(`${containerPath(app, sidecar)}.volumes.`))) continue;
@@ -125,14 +130,14 @@ export function* dumpProblems({ apps }: Config, reported: readonly string[] = []
         isPreset && givenFolder(container, dump) ? folder : (layoutsOf(image)[0]?.volume ?? folder);
       yield problem(
         path,
-        `needs ${at} in a writable volume that is backed up: add { ${at}: { size: 5Gi } } to \`volumes\`, or remove \`dump\``,
+        `needs ${at} in a writable volume that is backed up: add { ${at}: { size: 5Gi } } to \`volumes\`, or write \`dump: false\``,
       );
     } else if (first !== undefined)
       yield problem(path, `shares the volume ${claim} with ${first}: give each server its own`);
     else if (row.replicas !== 1 || (row.schedule ?? row.canary) !== undefined)
       yield problem(
         path,
-        "is for one server that runs all the time: remove it, or `schedule`, `replicas` and `canary`",
+        "is for one server that runs all the time: write `dump: false`, or remove `schedule`, `replicas` and `canary`",
       );
   }
 }

@@ -14,7 +14,15 @@ import {
   portOf,
   usedElsewhere,
 } from "./schema";
-import { folderOf, foreignSources, mediaLibrary, type Mount, mountsOf, ownClaims } from "./volumes";
+import {
+  folderOf,
+  foreignSources,
+  isWrittenFolder,
+  mediaLibrary,
+  type Mount,
+  mountsOf,
+  ownClaims,
+} from "./volumes";
 import { clusterDns } from "../derived";
 import { nearest, problem, type Problems } from "../problems/problems";
 import type { Config } from "../schema";
@@ -267,6 +275,21 @@ function* patchProblems(name: string, { patch, sidecars }: OwnAppConfig): Proble
   }
 }
 
+/** Bramble backs up no existing folder, so the owner has to know that of one that an app writes to. */
+function* unsavedFolderProblems(mount: Mount, row: OwnAppConfig): Problems {
+  const { app, sidecar, mountPath, volume, path } = mount;
+  if (!volume.backup || !isWrittenFolder(volume)) return;
+  const keys = [...containerPath(app, sidecar, row).split("."), "volumes", mountPath];
+  yield {
+    path,
+    message: `${app} may write to this folder, and Bramble does not back it up: write \`backup: false\`, or \`readOnly: true\``,
+    choices: [
+      { effect: "back it up yourself", keys: [...keys, "backup"], value: false },
+      { effect: "let the app only read it", keys: [...keys, "readOnly"], value: true },
+    ],
+  };
+}
+
 /** The names of the containers that Bramble may put into an app's pod. */
 export function containerNames(app: string): string[] {
   return [app, `${app}-before`, `${app}-canary`, "wait", "sysctls", "write-files"];
@@ -275,8 +298,11 @@ export function containerNames(app: string): string[] {
 /** Settings of an app's pod that contradict each other or the rest of the stack. */
 export function* podProblems(config: Config, name: string, row: OwnAppConfig): Problems {
   const path = appPath(name, row);
-  for (const mount of mountsOf(name, row))
-    yield* (mount.claim === undefined ? folderProblems : claimProblems)(config, row, mount);
+  for (const mount of mountsOf(name, row)) {
+    const check = mount.claim === undefined ? folderProblems : claimProblems;
+    const found = [...check(config, row, mount)];
+    yield* found.length > 0 ? found : unsavedFolderProblems(mount, row);
+  }
   for (const [sidecar, container] of containersOf(row))
     yield* containerProblems(config, row, container, containerPath(name, sidecar, row));
   for (const sidecar of Object.keys(row.sidecars)) {

@@ -1,6 +1,6 @@
 import { type ContainerConfig, emptyVolume, type VolumeConfig, writableFiles } from "./container";
-import { containerPath, containersOf, dataName, type OwnAppConfig } from "./schema";
-import type { Config } from "../schema";
+import { type Apps, containerPath, containersOf, dataName, type OwnAppConfig } from "./schema";
+import type { MediaConfig } from "../sections/media";
 import { nfsExportOf } from "../sections/storage";
 
 /** The claim for a path: `/var/lib/app` of `backend` is `backend-var-lib-app`. */
@@ -9,6 +9,15 @@ export const claimName = (app: string, path: string): string =>
 
 /** The keys that give a volume another source than a claim of Bramble. */
 export const foreignSources = ["nfs", "hostPath", "media", "tmpfs"] as const;
+
+/** Whether an entry lets its app write to an existing folder or file of a host or a NAS. */
+export const isWrittenFolder = ({
+  nfs,
+  hostPath,
+  type,
+  readOnly,
+}: Partial<VolumeConfig>): boolean =>
+  (nfs ?? hostPath) !== undefined && type !== "Socket" && readOnly !== true;
 
 /** An entry of `volumes`, of an app or of one of its sidecars. */
 export interface Mount {
@@ -83,10 +92,10 @@ export function linkedApps(app: string, groups: readonly (readonly string[])[]):
   return [...all];
 }
 
-const claimsCache = new WeakMap<Config["apps"], ReadonlyMap<string, OwnClaim>>();
+const claimsCache = new WeakMap<Apps, ReadonlyMap<string, OwnClaim>>();
 
 /** The claims that Bramble creates for the user's apps, by name. */
-export function ownClaims(apps: Config["apps"]): ReadonlyMap<string, OwnClaim> {
+export function ownClaims(apps: Apps): ReadonlyMap<string, OwnClaim> {
   const cached = claimsCache.get(apps);
   if (cached !== undefined) return cached;
   const groups = new Map<string, (Mount & { row: OwnAppConfig })[]>();
@@ -115,18 +124,18 @@ export function ownClaims(apps: Config["apps"]): ReadonlyMap<string, OwnClaim> {
 }
 
 /** The claims that an app mounts, including those that it shares with other apps. */
-export function claimsOf(apps: Config["apps"], app: string, row: OwnAppConfig): OwnClaim[] {
+export function claimsOf(apps: Apps, app: string, row: OwnAppConfig): OwnClaim[] {
   const names = new Set(mountsOf(app, row).flatMap(({ claim }) => claim ?? []));
   return [...names].flatMap((claim) => ownClaims(apps).get(claim) ?? []);
 }
 
 /** Whether a volume of the user's apps is backed up. */
-export const hasBackedUpVolume = (apps: Config["apps"]): boolean =>
+export const hasBackedUpVolume = (apps: Apps): boolean =>
   [...ownClaims(apps).values()].some(({ volume }) => volume.backup);
 
 /** Where the media stack's library is on the NFS server; `undefined` if that is not known. */
 export function mediaLibrary(
-  config: Pick<Config, "storage" | "media" | "hosts">,
+  config: Parameters<typeof nfsExportOf>[0] & { readonly media: MediaConfig },
 ): string | undefined {
   const [nfs, { media }] = [nfsExportOf(config), config];
   if (nfs === undefined || !media.enabled || media.storage.mediaClass !== "nfs-client")

@@ -11,6 +11,17 @@ export interface Problem {
   readonly path: string;
   /** The value, the problem and the fix. */
   readonly message: string;
+  /** The ways to solve it, if only the owner can decide. `bramble migrate` offers them. */
+  readonly choices?: readonly Choice[];
+}
+
+/** One value that solves a problem. */
+export interface Choice {
+  /** What it does, in the imperative. */
+  readonly effect: string;
+  readonly keys: readonly string[];
+  /** `undefined` removes the key. */
+  readonly value: string | boolean | object | undefined;
 }
 
 /** Problems abort the run; warnings are only printed. */

@@ -2,11 +2,10 @@ import { accessProblems, accessWarnings } from "./access";
 import { appHostWarnings, appsProblems, scheduleWarnings, sharedNameProblems } from "../apps/rules";
 import { mediaFolderProblems, mediaFolderWarnings } from "../apps/mediaRules";
 import { usesWarnings } from "../apps/usesRules";
-import { serverWarnings } from "../apps/serverRules";
 import { chartVersionProblems, chartVersionWarnings } from "./chartVersions";
 import { requestManagerProblems } from "./requestManager";
 import { clearTextWarnings } from "./clearText";
-import { databaseProblems, databaseWarnings } from "./databases";
+import { databaseProblems } from "./databases";
 import { deliveryProblems } from "../sections/delivery";
 import { backupWarning } from "../derived";
 import { destinationProblems } from "../sections/destination";
@@ -83,10 +82,8 @@ export function checkRules(config: Config): Findings {
       ...goneDestinationWarnings(config),
       ...ignoredPlaceWarnings(config),
       ...discardWarnings(config),
-      ...serverWarnings(config),
       ...appHostWarnings(config),
       ...usesWarnings(config),
-      ...databaseWarnings(config),
       ...dollarWarnings(config),
       ...gluetunWarnings(config),
       ...clearTextWarnings(config),

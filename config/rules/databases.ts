@@ -67,13 +67,14 @@ export function* databaseProblems(config: Config): Problems {
       }
     }
   }
+  yield* emptyDatabaseProblems(config);
 }
 
 /**
- * Warns of a job or a worker that seems to belong to an app, but gets an empty database of its own.
+ * Refuses a job or a worker that seems to belong to an app, but gets an empty database of its own.
  * Any `database.name` says that the user has chosen.
  */
-export function* databaseWarnings(config: Config): Problems {
+function* emptyDatabaseProblems(config: Config): Problems {
   const { apps } = config;
   const clients = databaseServers.map((server) => appsUsing(config, server));
   const rows = Object.entries(enabledApps(apps)).filter(([name]) => clients.flat().includes(name));
@@ -95,9 +96,14 @@ export function* databaseWarnings(config: Config): Problems {
     const likely = related.find(({ hasVolume }) => hasVolume) ?? related[0];
     if (likely === undefined || related.some(({ database }) => database === own)) continue;
     const { app, hasVolume, database } = likely;
-    yield problem(
-      `apps.${name}.database`,
-      `${name} has ${hasVolume ? "a volume" : "the image"} of ${app}, but a database of its own: set \`database: { name: ${database} }\` to use that of ${app}, or \`database: { name: ${own} }\` to keep its own`,
-    );
+    const keys = ["apps", name, "database", "name"];
+    yield {
+      path: `apps.${name}.database`,
+      message: `${name} has ${hasVolume ? "a volume" : "the image"} of ${app}, but a database of its own: set \`database: { name: ${database} }\` to use that of ${app}, or \`database: { name: ${own} }\` to keep its own`,
+      choices: [
+        { effect: `use the database of ${app}`, keys, value: database },
+        { effect: "keep its own", keys, value: own },
+      ],
+    };
   }
 }

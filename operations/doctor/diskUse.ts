@@ -33,7 +33,8 @@ function databaseClaims(apps: Config["apps"]): string[] {
   return Object.entries(apps).flatMap(([app, row]) =>
     mountsOf(app, row).flatMap(({ sidecar, claim }) => {
       const container = (sidecar === undefined ? undefined : row.sidecars[sidecar]) ?? row;
-      const isServer = container.dump ?? (kindOfImage(container.image) && !isClient(container));
+      const isServer =
+        Boolean(container.dump) || (kindOfImage(container.image) && !isClient(container));
       return isServer && claim !== undefined ? `${appsNamespace}/${claim}` : [];
     }),
   );

@@ -163,7 +163,11 @@ describe("backing services of apps", () => {
 
   it("leave the name mariadb to an app that has it", async () => {
     const apps = {
-      mariadb: { image: "mariadb:11.4", port: 3306 },
+      mariadb: {
+        image: "mariadb:11.4",
+        port: 3306,
+        volumes: { "/var/lib/mysql": { tmpfs: "1Gi" } },
+      },
       blog: { image: "acme/blog:1", uses: ["mariadb"] },
     };
     const all = await deploy({ apps });

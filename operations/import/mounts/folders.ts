@@ -1,6 +1,12 @@
 import { posix } from "node:path";
 import { container } from "../../../config/apps/container";
-import { claimName, mediaLibrary, mountsOf, ownClaims } from "../../../config/apps/volumes";
+import {
+  claimName,
+  isWrittenFolder,
+  mediaLibrary,
+  mountsOf,
+  ownClaims,
+} from "../../../config/apps/volumes";
 import { manualPage } from "../../../config/problems/manual";
 import type { Config } from "../../../config/schema";
 import type { Project, Service } from "../model";
@@ -242,7 +248,8 @@ export async function mountFolder(
     const within = type === "bind" ? posix.relative(root, source) : use.subPath;
     const subPath = [volume.subPath, within].filter(Boolean).join("/");
     const part = { ...(subPath && { subPath }), ...(readOnly && { readOnly }) };
-    to.storage.volumes[target] = { ...volume, ...part };
+    const isUnsaved = isWrittenFolder({ nfs: volume.nfs, hostPath: volume.hostPath, readOnly });
+    to.storage.volumes[target] = { ...volume, ...part, ...(isUnsaved && { backup: false }) };
     to.storage.needsNode ||= volume.hostPath !== undefined;
     if (folder !== undefined) continue;
     to.storage.hasData = true;

@@ -59,7 +59,8 @@ export function mountSystem(use: MountUse, config: Config): boolean {
     setZone(use, config);
   } else if (type !== undefined) {
     const rest = { ...(type !== "Directory" && { type }), ...(readOnly && { readOnly }) };
-    storage.volumes[target] = { hostPath: source, ...rest };
+    const isUnsaved = !isSocket && !readOnly;
+    storage.volumes[target] = { hostPath: source, ...rest, ...(isUnsaved && { backup: false }) };
     storage.needsNode = true;
     note(key, `${target}: is ${source} of the host in \`node\`, where it has to exist`);
   } else if (source === "/dev/null") {

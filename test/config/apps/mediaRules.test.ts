@@ -95,7 +95,7 @@ const refused: [title: string, line: RegExp, media: object, more?: object][] = [
   [
     "an app's folder among its settings, whose owner its image changes",
     /plex.volumes.\/config\/Library\/old: the apps' images change the owner of \/config/,
-    { apps: { plex: { volumes: { "/config/Library/old": nas["/nas"] } } } },
+    { apps: { plex: { volumes: { "/config/Library/old": { ...nas["/nas"], backup: false } } } } },
   ],
   [
     "a host's folder without its host",

@@ -1,20 +1,20 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { dumpProblems } from "../../../config/apps/dumps";
-import { serverProblems, serverWarnings } from "../../../config/apps/serverRules";
+import { allDumps, dumpProblems } from "../../../config/apps/dumps";
+import { serverProblems } from "../../../config/apps/serverRules";
 import { layoutsOf } from "../../../config/apps/databaseImages";
 import { problemLine } from "../../../config/problems/problems";
 import { configSchema } from "../../../config/schema";
 import { ownCluster } from "../../support/program";
 
-function findings(image: string, paths: readonly string[], more: object = {}) {
+function configOf(image: string, paths: readonly string[], more: object = {}) {
   const volumes = Object.fromEntries(paths.map((path) => [path, { size: "1Gi" }]));
-  const config = configSchema.parse({ ...ownCluster, apps: { db: { image, volumes, ...more } } });
-  const [problems, warnings] = [serverProblems, serverWarnings].map((rule) =>
-    [...rule(config)].map(problemLine),
-  );
-  return { problems: problems ?? [], warnings: warnings ?? [] };
+  return configSchema.parse({ ...ownCluster, apps: { db: { image, volumes, ...more } } });
 }
+
+const findings = (...row: Parameters<typeof configOf>) => ({
+  problems: [...serverProblems(configOf(...row))].map(problemLine),
+});
 
 const [parent, data] = ["/var/lib/postgresql", "/var/lib/postgresql/data"];
 
@@ -41,8 +41,8 @@ describe("a database server as an app", () => {
   ] as const)
     it(`is refused as ${image} with its volume at ${wrong}, with or without a dump`, () => {
       for (const more of [{ dump }, {}]) {
-        const { problems, warnings } = findings(image, [wrong], more);
-        assert.deepEqual([problems.length, warnings], [1, []], problems.join("\n"));
+        const { problems } = findings(image, [wrong], more);
+        assert.equal(problems.length, 1, problems.join("\n"));
         assert.ok(problems[0]?.startsWith(`bramble:apps.db.volumes.${wrong}: `));
         assert.ok(problems[0]?.includes(`change the path to ${right}. If the app runs already`));
         assert.match(
@@ -50,7 +50,7 @@ describe("a database server as an app", () => {
           /first save its data with `kubectl -n apps exec deploy\/db/,
         );
       }
-      assert.deepEqual(findings(image, [right], { dump }), { problems: [], warnings: [] });
+      assert.deepEqual(findings(image, [right], { dump }), { problems: [] });
     });
 
   for (const [what, image, path, more] of [
@@ -104,14 +104,31 @@ describe("a database server as an app", () => {
     }
   });
 
-  it("is only warned of without any volume, and without a dump", () => {
+  it("is refused without any volume, with the command that saves what it has", () => {
     assert.match(
-      findings("mysql:8.4", []).warnings.join(),
-      /db\.volumes: none holds \/var\/lib\/mysql/,
+      findings("mysql:8.4", []).problems.join("\n"),
+      /^bramble:apps\.db\.volumes: none holds \/var\/lib\/mysql.*first save its data with .*mysqldump.*$/,
     );
-    assert.match(findings("mysql:8.4", ["/var/lib/mysql"]).warnings.join(), /write `dump: mysql`$/);
     const volumes = { "/var/lib/mysql": { tmpfs: "1Gi" } };
-    assert.deepEqual(findings("mysql:8.4", [], { volumes }), { problems: [], warnings: [] });
+    assert.deepEqual(findings("mysql:8.4", [], { volumes }), { problems: [] });
+  });
+
+  it("is backed up by a dump unless the owner has written otherwise", () => {
+    const dumpOf = (...row: Parameters<typeof configOf>) =>
+      allDumps(configOf(...row).apps).map(({ dump }) => dump);
+    assert.deepEqual(dumpOf("postgres:17.5", [data]), ["postgres"]);
+    assert.deepEqual(dumpOf("mongo:8.0", ["/data/db"]), ["mongodb"]);
+    const sidecar = { image: "mariadb:11.8", volumes: { "/var/lib/mysql": { size: "1Gi" } } };
+    assert.deepEqual(dumpOf("acme/wiki:1", [], { sidecars: { sidecar } }), ["mariadb"]);
+    for (const more of [
+      { dump: false },
+      { command: ["psql"] },
+      { volumes: { [data]: { size: "1Gi", backup: false } } },
+      { volumes: { [data]: { tmpfs: "1Gi" } } },
+    ]) {
+      assert.deepEqual(dumpOf("postgres:17.5", [data], more), [], JSON.stringify(more));
+      assert.deepEqual(findings("postgres:17.5", [data], more).problems, []);
+    }
   });
 
   it("passes in silence only if its data is in a volume that the image's own does not cover", async () => {

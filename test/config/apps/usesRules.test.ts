@@ -20,7 +20,9 @@ describe("an app that is named, and cannot be called", () => {
   const uses = { uses: ["store"] };
 
   it("is reported with the port to add if it has only a health command", () => {
-    assert.deepEqual(warnings(uses, { image: "postgres:17.2", health: { command: ["true"] } }), [
+    const volumes = { "/var/lib/postgresql/data": { tmpfs: "1Gi" } };
+    const store = { image: "postgres:17.2", health: { command: ["true"] }, volumes };
+    assert.deepEqual(warnings(uses, store), [
       "bramble:apps.wiki.uses[0]: store has no port, so nothing is opened: add `ports: { main: 5432 }` to apps.store, or `port` for HTTP",
     ]);
   });

@@ -1,4 +1,4 @@
-# expect: bramble:apps.db.dump: needs /pg in a writable volume that is backed up: add { /pg: { size: 5Gi } } to `volumes`, or remove `dump`
+# expect: bramble:apps.db.dump: needs /pg in a writable volume that is backed up: add { /pg: { size: 5Gi } } to `volumes`, or write `dump: false`
 apps:
   db:
     {

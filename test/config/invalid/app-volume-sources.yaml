@@ -14,5 +14,5 @@ apps:
       /c: { nfs: "nas:/c", size: 1Gi }
       /d: { hostPath: /srv/d }
       /e: { media: true }
-      /f: { nfs: "nas:/f" }
+      /f: { nfs: "nas:/f", backup: false }
     files: { /f/settings: { text: first, writable: true }, /f: text }

@@ -11,4 +11,4 @@ apps:
       /a: { size: 1Gi, shared: true }
       /b: { size: 1Gi, storageClass: nfs-client }
       /c: { nfs: "nas:/photos" }
-      /d: { nfs: "other:/photos" }
+      /d: { nfs: "other:/photos", backup: false }

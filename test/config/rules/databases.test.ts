@@ -12,14 +12,14 @@ const volumes = { "/data": { name: "notes", size: "1Gi" } };
 const notes = { image: "acme/notes:1", port: 80, uses: ["postgres"] };
 const job = { image: "acme/notes:1", uses: ["postgres"], schedule: "0 3 * * *" };
 
-const warnings = (apps: object) =>
+const refusals = (apps: object) =>
   checkRules(configSchema.parse({ ...ownCluster, apps }))
-    .warnings.map(problemLine)
+    .problems.map(problemLine)
     .filter((line) => line.includes(".database"));
 
 describe("a job that gets another database than its app", () => {
-  it("gets a warning with both choices", () => {
-    assert.deepEqual(warnings({ "notes-nightly": job, notes }), [
+  it("is refused with both choices", () => {
+    assert.deepEqual(refusals({ "notes-nightly": job, notes }), [
       "bramble:apps.notes-nightly.database: notes-nightly has the image of notes, but a database of its own: set `database: { name: notes }` to use that of notes, or `database: { name: notes-nightly }` to keep its own",
     ]);
   });
@@ -49,8 +49,8 @@ describe("a job that gets another database than its app", () => {
       /^bramble:apps.worker.database: .*name: notes }` to use/,
     ],
   ] as const)
-    it(`gets one warning with ${what}`, () => {
-      const found = warnings(apps);
+    it(`gets one refusal with ${what}`, () => {
+      const found = refusals(apps);
       assert.equal(found.length, 1, found.join("\n"));
       assert.match(found[0] ?? "", advice);
     });
@@ -68,7 +68,7 @@ describe("a job that gets another database than its app", () => {
     ["both are jobs", { daily: job, weekly: job }],
   ] as const)
     it(`gets none if ${what}`, () => {
-      assert.deepEqual(warnings(apps), []);
+      assert.deepEqual(refusals(apps), []);
     });
 });
 
@@ -81,12 +81,12 @@ describe("the manual's nightly job", () => {
     const config = configSchema.parse({ ...ownCluster, apps });
     assert.deepEqual(checkRules(config).problems, []);
     assert.deepEqual([...databasesIn(config, "postgres")], [["notes", ["notes", "notes-nightly"]]]);
-    assert.deepEqual(warnings(apps), []);
+    assert.deepEqual(refusals(apps), []);
   });
 
-  it("gets the warning that the page shows without its `database`", () => {
+  it("gets the refusal that the page shows without its `database`", () => {
     const forgotten = { ...apps["notes-nightly"], database: undefined };
-    const [warning = "none"] = warnings({ ...apps, "notes-nightly": forgotten });
-    assert.ok(page.includes(`\n${warning}\n`), warning);
+    const [refusal = "none"] = refusals({ ...apps, "notes-nightly": forgotten });
+    assert.ok(page.includes(`\n${refusal}\n`), refusal);
   });
 });

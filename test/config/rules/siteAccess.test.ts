@@ -23,11 +23,14 @@ async function accessWith(volume: object) {
 describe("a host at another site", () => {
   it("is not admitted to the NFS export without a need", async () => {
     assert.deepEqual(await accessWith({ size: "1Gi", backup: false }), [false]);
-    assert.deepEqual(await accessWith({ nfs: "nas.lan:/srv/nfs2" }), [false]);
+    assert.deepEqual(await accessWith({ nfs: "nas.lan:/srv/nfs2", backup: false }), [false]);
   });
 
   it("stays admitted, with a warning, if its app or its backups may need the export", async () => {
-    assert.deepEqual(await accessWith({ nfs: "hub.lan:/srv/nfs/clips" }), [true, "all of storage"]);
+    assert.deepEqual(await accessWith({ nfs: "hub.lan:/srv/nfs/clips", backup: false }), [
+      true,
+      "all of storage",
+    ]);
     assert.deepEqual(await accessWith({ size: "1Gi" }), [
       true,
       "keys to the backups",

@@ -35,7 +35,7 @@ apps:
     networks: [photos]
     volumes:
       /library: { hostPath: /srv/photos, readOnly: true }
-      /upload: { hostPath: /srv/upload }
+      /upload: { hostPath: /srv/upload, backup: false }
       /archive: { nfs: "nas.lan:/export/photos", readOnly: true }
       /cache: { name: photos-cache, size: 1Gi }
       /dev/shm: { tmpfs: 64Mi }

@@ -244,7 +244,9 @@ describe("the notes of an import", () => {
       const { printed, visible } = await importing(files);
       assert.match(firstNote(printed), /--answer scans=host:.*storage\.md#an-smb-share$/);
       const mounted = await importing(files, "scans=host:/mnt/example");
-      has(mounted.app("shop"), { volumes: { "/scans": { hostPath: "/mnt/example" } } });
+      has(mounted.app("shop"), {
+        volumes: { "/scans": { hostPath: "/mnt/example", backup: false } },
+      });
       assert.doesNotMatch(mounted.printed, /SMB/);
       assert.doesNotMatch(visible + mounted.visible, /tulip/);
     });

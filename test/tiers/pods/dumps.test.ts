@@ -37,7 +37,7 @@ const apps = (hasDumps: boolean) => ({
     volumes: { "/var/lib/mysql": { size: "1Gi", name: "of-mariadb" } },
     resources: { memoryLimit: "512Mi" },
     user: "root",
-    ...(hasDumps && { dump: "mariadb" }),
+    dump: hasDumps && "mariadb",
   },
   notes: {
     image,
@@ -55,7 +55,7 @@ const apps = (hasDumps: boolean) => ({
         health: { port: 5432 },
         volumes: { "/pg": { size: "1Gi", name: "of-postgres" } },
         user: 999,
-        ...(hasDumps && { dump: "postgres" }),
+        dump: hasDumps && "postgres",
       },
     },
   },

@@ -34,7 +34,7 @@ const apps = {
     user: "1000:100",
     volumes: {
       "/nas": { nfs: "nas.lan:/export/photos", readOnly: true },
-      "/disk": { hostPath: "/srv/photos", subPath: "2026" },
+      "/disk": { hostPath: "/srv/photos", subPath: "2026", backup: false },
       "/films": { media: true, subPath: "media/movies", readOnly: true },
       "/dev/shm": { tmpfs: "128Mi" },
       "/uploads": { name: "uploads", size: "2Gi" },

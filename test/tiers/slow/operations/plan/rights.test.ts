@@ -40,7 +40,10 @@ describe("the rights of apps in a plan", () => {
 
   it("are named in a difference when they are new", async () => {
     const folder = (readOnly: boolean) =>
-      notes({ user: "root", volumes: { "/in": { hostPath: "/srv/`in`", readOnly } } });
+      notes({
+        user: "root",
+        volumes: { "/in": { hostPath: "/srv/`in`", readOnly, backup: false } },
+      });
     const found = difference(await folder(true), await folder(false));
     assert.deepEqual(renderDifference(found, "main").match(/^NEW RIGHT.*/gm), [
       "NEW RIGHT  notes: reads and writes /srv/`in` of its host",
@@ -56,7 +59,10 @@ describe("the consequences of a change to an app's volumes", () => {
   const data = (more: object = {}) => ({ "/data": { size: "1Gi", ...more } });
 
   it("are no loss when folders and networks go", async () => {
-    const folders = { "/a": { hostPath: "/srv/a" }, "/b": { nfs: "nas.lan:/b" } };
+    const folders = {
+      "/a": { hostPath: "/srv/a", backup: false },
+      "/b": { nfs: "nas.lan:/b", backup: false },
+    };
     const before = await notes({ networks: ["notes"], volumes: { ...data(), ...folders } });
     const { losses, rights } = difference(before, await notes({ volumes: data() }));
     assert.deepEqual([losses, rights], [[], []]);

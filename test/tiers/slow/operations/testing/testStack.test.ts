@@ -148,7 +148,7 @@ describe("testStack", () => {
     const app = { image: "ghcr.io/me/app:1.0.0", port: 80 };
     const volumes = {
       "/cache": { size: "1Gi", backup: false },
-      "/photos": { hostPath: "/srv/photos" },
+      "/photos": { hostPath: "/srv/photos", backup: false },
       "/music": { nfs: "10.77.0.5:/music", readOnly: true },
       "/tmp": { tmpfs: "10Mi" },
     };
