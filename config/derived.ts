@@ -100,17 +100,19 @@ export function hasObjectBackups({ cluster, ops }: Config): boolean {
   return cluster.source === "existing" && ops.appBackups.objects;
 }
 
+/** Whether the stack has volumes or databases to back up. */
+export function hasData(config: Config): boolean {
+  return (
+    config.media.enabled ||
+    usedServices(config).some((name) => ["postgres", "mariadb", "valkey"].includes(name)) ||
+    Object.values(config.releases).some(({ backup }) => backup) ||
+    hasBackedUpVolume(config.apps)
+  );
+}
+
 /** Whether the stack has anything to back up besides etcd. */
 export function wantsAppBackups(config: Config): boolean {
-  const { apps, media, ops } = config;
-  return (
-    ops.appBackups.enabled &&
-    (hasObjectBackups(config) ||
-      media.enabled ||
-      usedServices(config).some((name) => ["postgres", "mariadb", "valkey"].includes(name)) ||
-      Object.values(config.releases).some(({ backup }) => backup) ||
-      hasBackedUpVolume(apps))
-  );
+  return config.ops.appBackups.enabled && (hasObjectBackups(config) || hasData(config));
 }
 
 /** Configured destination of the apps' backups; `undefined` if there is none. */
@@ -139,7 +141,7 @@ export function hasAppBackups(config: Config): boolean {
 }
 
 /**
- * A one-line warning if the backups have no destination; `undefined` if they have one.
+ * A one-line warning if no copy of the snapshots leaves the hosts; otherwise `undefined`.
  *
  * @param page the path or URL of the runbook, for the warning.
  */
@@ -147,22 +149,16 @@ export function backupWarning(
   config: Config,
   page = manualPage("runbooks/backup.md"),
 ): string | undefined {
-  if (config.cluster.source === "existing") {
-    return !wantsAppBackups(config) || hasAppBackups(config)
-      ? undefined
-      : `nothing is backed up: name a place at ops.appBackups, see ${page}`;
-  }
-  if (config.k3s.snapshots.offHost !== undefined) return undefined;
+  if (config.cluster.source === "existing" || config.k3s.snapshots.offHost) return undefined;
   const names = keepers(config).map(({ name }) => name);
-  const lacking = hasAppBackups(config) ? "only the apps' data is" : "nothing is";
+  const hasAll = names.length > 0 && appBackupDestination(config) === undefined;
   const ignored = ignoredHosts(config).join(", ");
-  if (ignored !== "" && names.length < 2)
-    return `${names[0] ? `all backups are on ${names[0]} alone` : `${lacking} backed up`}, because ops.appBackups.ignoredPlaces leaves out ${ignored}: shorten that list, or set k3s.snapshots.offHost to a place outside`;
-  const found =
-    names.length === 0
-      ? `${lacking} backed up, because there is no second host with a pinned key${config.hosts.some(({ site }) => site) ? " at the servers' site" : ""} to copy to`
-      : `all backups are in the same building, on ${names.length > 2 ? "two of the hosts" : names.join(" and ")}`;
-  return `${found}: set k3s.snapshots.offHost to a place outside, see ${page}`;
+  const why = ignored === "" ? "" : `, because ops.appBackups.ignoredPlaces leaves out ${ignored}`;
+  const place =
+    names.length > 1
+      ? `in the same building, on ${names.length > 2 ? "two of the hosts" : names.join(" and ")}`
+      : `on ${names[0] ?? "their server"} alone${why}`;
+  return `${hasAll ? "all backups" : "the snapshots of etcd"} are ${place}: set k3s.snapshots.offHost to a place outside, see ${page}`;
 }
 
 /** Whether snapshots or app backups use a destination of this kind and need its credentials. */

@@ -23,17 +23,12 @@ export function reachableHosts({ hosts, ops }: Sections): HostConfig[] {
 
 /**
  * The candidates for the two keepers; `choose_keepers` in repository.sh picks them. Empty if the
- * stack has a destination, or no second host.
+ * stack has a destination. The only host is its own keeper.
  */
 export function keepers(config: Sections): HostConfig[] {
-  const { cluster, hosts, k3s } = config;
-  if (cluster.source !== "k3s" || k3s.snapshots.offHost !== undefined) return [];
-  const candidates = reachableHosts(config);
-  // One host is enough if the others are gone or ignored: it still holds their backups.
-  const isLast =
-    ignoredHosts(config).length > 0 ||
-    hosts.some(({ site, state }) => site === undefined && state === "gone");
-  return candidates.length < 2 && !isLast ? [] : candidates;
+  const { cluster, k3s } = config;
+  const hasKeepers = cluster.source === "k3s" && k3s.snapshots.offHost === undefined;
+  return hasKeepers ? reachableHosts(config) : [];
 }
 
 /** Whether etcd snapshots are uploaded to a destination or to the keepers. */

@@ -82,10 +82,9 @@ export function backupNote(config: Config): string | undefined {
   // package is not.
   const warning = backupWarning(config, "docs/runbooks/backup.md");
   const hasData = stackWorkloads(config).some(({ backedUp }) => backedUp.length > 0);
-  const isSaid = warning?.startsWith("nothing is backed up") === true;
   const notes = [
     warning,
-    hasData && !hasAppBackups(config) && !isSaid && "the apps' data is not backed up",
+    hasData && !hasAppBackups(config) && "the apps' data is not backed up",
     !hasPrometheus(config) &&
       backups(config).length > 0 &&
       "without monitoring, this page cannot show the backups: run bramble doctor",

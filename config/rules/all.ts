@@ -4,6 +4,7 @@ import { mediaFolderProblems, mediaFolderWarnings } from "../apps/mediaRules";
 import { usesWarnings } from "../apps/usesRules";
 import { chartVersionProblems, chartVersionWarnings } from "./chartVersions";
 import { requestManagerProblems } from "./requestManager";
+import { backupPlaceProblems } from "./backupPlaces";
 import { clearTextWarnings } from "./clearText";
 import { databaseProblems } from "./databases";
 import { deliveryProblems } from "../sections/delivery";
@@ -48,6 +49,7 @@ export function checkRules(config: Config): Findings {
       // App backups without a destination use that of the snapshots.
       ...destinationProblems("ops.appBackups", config.ops.appBackups, "optional"),
       ...ignoredPlaceProblems(config),
+      ...backupPlaceProblems(config),
       ...secretsProblems(config.secrets),
       ...poolProblems(config),
       ...deliveryProblems(config),
@@ -100,8 +102,7 @@ export function checkRules(config: Config): Findings {
 
 function destinationWarnings(config: Config): Problem[] {
   const message = backupWarning(config);
-  const path = config.cluster.source === "existing" ? "ops.appBackups" : "k3s.snapshots.offHost";
-  return message === undefined ? [] : [{ path, message }];
+  return message === undefined ? [] : [{ path: "k3s.snapshots.offHost", message }];
 }
 
 /** Pods do not use the proxy, so this warns of features whose pods need the Internet. */

@@ -46,7 +46,7 @@ export function requiredSettings(config: Config): AppBackupSettings[] {
   const ofApps = dataNamespaces(config);
   if (ofApps.length > 0) return ofApps;
   throw new Error(
-    "the apps' data is not backed up: set a destination at ops.appBackups or k3s.snapshots.offHost",
+    "the stack backs up no data of apps: see ops.appBackups, and each volume's `backup`",
   );
 }
 

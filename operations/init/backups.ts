@@ -64,16 +64,10 @@ export const backupEdits = (config: Config, place: DestinationConfig): StackEdit
     ]),
   );
 
-/** This path is relative to the new folder, where `linkRunbooks` makes it open. */
-const secondCopy = "docs/runbooks/backup.md#keep-a-second-copy";
-
 /** Describes what the user still has to do before backups can reach a destination. */
-export function backupNote({ media, storage }: Config, { nfs, s3 }: DestinationConfig): string {
-  if (nfs !== undefined) {
-    const writable = `Backups go to ${nfs.server}:${nfs.path}: let group ${String(media.pgid)} write there.\n`;
-    if (nfs.server !== storage.nfs?.server) return writable;
-    return `${writable}That NAS has the apps' data too, so keep a second copy: ${secondCopy}\n`;
-  }
+export function backupNote({ media }: Config, { nfs, s3 }: DestinationConfig): string {
+  if (nfs !== undefined)
+    return `Backups go to ${nfs.server}:${nfs.path}: let group ${String(media.pgid)} write there.\n`;
   const secrets = s3
     ? ["snapshotS3AccessKey", "snapshotS3SecretKey"]
     : ["snapshotSshKey < ~/.ssh/bramble-copies"];

@@ -40,7 +40,7 @@ function expectedOfHosts(config: Config): Record<string, number> {
   const once = 6;
   // Settings, owner, two keys and a timer on each server; an account on each host for the copies;
   // the recovery file.
-  const copies = hosts > 1 ? servers * 5 + hosts + 1 : 0;
+  const copies = servers * 5 + hosts + 1;
   return {
     "command:remote:Command": hosts * onEachHost + onServers + onAgents + once + copies,
     "command:local:Command": 2,
@@ -49,7 +49,7 @@ function expectedOfHosts(config: Config): Record<string, number> {
     "bramble:k3s:K3sCluster": 1,
     "bramble:k3s:K3sBinary": hosts,
     "bramble:k3s:K3sNode": hosts,
-    ...(hosts > 1 && { "bramble:k3s:Snapshots": 1 }),
+    "bramble:k3s:Snapshots": 1,
   };
 }
 

@@ -17,6 +17,7 @@ const sound = {
   ssh: { requireHostKeys: false },
   network: { pools: [{ name: "lan", addresses: ["192.168.1.150/31"] }] },
   media: { enabled: false },
+  ops: { appBackups: { nfs: { server: "copies.lan", path: "/copies" } } },
 };
 
 /** Loads a configuration as the engine hands it over. */

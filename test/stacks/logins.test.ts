@@ -28,6 +28,7 @@ async function deploy(state: string, keyring?: string, changes: Sections = {}) {
   };
   const sections = household({
     cluster: existingCluster.cluster,
+    ops: existingCluster.ops,
     hosts: null,
     k3s: null,
     media: { enabled: true },

@@ -46,6 +46,7 @@ export const existingCluster = {
   cluster: { name: "talos", source: "existing" },
   network: ownCluster.network,
   storage: ownCluster.storage,
+  ops: { appBackups: { enabled: false } },
 } as const satisfies Sections;
 
 /** What a resource of the fakes gives back, by its registration. */

@@ -33,7 +33,7 @@ describe("components/alerting/settings", () => {
     const groups = groupsOf(existingCluster);
     for (const group of ["own-hosts", "backups"]) assert.ok(!groups.includes(group), group);
     const [host] = ownCluster.hosts;
-    assert.ok(!groupsOf({ ...ownCluster, hosts: [host] }).includes("backups"));
+    assert.ok(groupsOf({ ...ownCluster, hosts: [host] }).includes("backups"));
   });
 
   it("leaves out what is turned off, dashboards too", () => {

@@ -79,7 +79,7 @@ describe("copies of the apps' configurations", () => {
 
   it("go to the place for snapshots, or one of their own", () => {
     const [first] = ownCluster.hosts;
-    assert.equal(settingsFor({}, { hosts: [first] }), undefined);
+    assert.match(wanted({}, { hosts: [first] }).repository.location, /^sftp:host\.pi-1:/);
     assert.equal(settingsFor({ nfs, enabled: false }), undefined);
     assert.equal(settingsFor({ nfs }, { media: { enabled: false } }), undefined);
     const k3s = { ...ownCluster.k3s, snapshots: { offHost: { nfs } } };
@@ -265,7 +265,8 @@ describe("copies of the apps' configurations", () => {
     assert.equal(more.length, 0);
     assert.deepEqual(renderNetworkPolicy(wanted({ nfs })).spec.egress, [dns, tcp(22)]);
     assert.deepEqual(
-      renderNetworkPolicy(wanted({ nfs }, { ...existingCluster, hosts: [] })).spec.egress,
+      renderNetworkPolicy(wanted({ nfs }, { cluster: existingCluster.cluster, hosts: [] })).spec
+        .egress,
       [],
     );
   });

@@ -188,6 +188,7 @@ describe("ingressSettings", () => {
   const settings = (certManager: object, more: object = {}) => {
     const { config, problems } = parseConfig({
       cluster: { source: "existing" },
+      ops: { appBackups: { enabled: false } },
       network: { domain: "home.example.org" },
       platform: { metallb: { enabled: false }, certManager, ...more },
     });

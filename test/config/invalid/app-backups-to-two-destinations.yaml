@@ -3,5 +3,5 @@ storage: { nfs: { server: nas.lan, path: /export } }
 ops:
   appBackups:
     s3: { endpoint: https://s3.example.org, bucket: bramble }
-    nfs: { server: nas.lan, path: /copies }
+    nfs: { server: copies.lan, path: /copies }
 media: {}

@@ -20,4 +20,5 @@ network:
   ingressAddress: 192.168.1.149
   pools: [{ name: lan, addresses: [192.168.1.150-192.168.1.180] }]
 storage: { nfs: { server: nas, host: pi-4, path: /srv } }
+ops: { appBackups: { enabled: false } }
 media: { apps: { plex: { address: 10.0.0.1 } } }

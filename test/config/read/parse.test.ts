@@ -18,6 +18,7 @@ const sound = {
   ssh: { requireHostKeys: false },
   network: { pools: [{ name: "lan", addresses: ["192.168.1.150-192.168.1.180"] }] },
   media: { enabled: false },
+  ops: { appBackups: { nfs: { server: "copies.lan", path: "/copies" } } },
 };
 
 function fixtures(kind: "valid" | "invalid", mark: string): Fixture[] {
@@ -56,6 +57,7 @@ describe("parseConfig", () => {
       ssh: { requireHostKeys: false },
       network: { pools: [{ name: "lan", addresses: ["192.168.1.150/31"] }] },
       media: { storage: { mediaClass: "local-path", configClass: "local-path" } },
+      ops: sound.ops,
     });
     assert.equal(config?.hosts[0]?.state, "present");
     assert.equal(config.media.storage.mediaSize, "10Ti");

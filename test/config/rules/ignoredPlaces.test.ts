@@ -46,6 +46,6 @@ describe("ops.appBackups.ignoredPlaces", () => {
     ];
     assert.deepEqual([one.isOn, none.isOn], [true, false]);
     assert.match(one.warned?.join() ?? "", /on pi-1 alone, because .* leaves out pi-2, pi-3, pi-4/);
-    assert.match(none.warned?.join() ?? "", /nothing is backed up, because .* leaves out pi-1, /);
+    assert.match(none.warned?.join() ?? "", /on their server alone, because .* leaves out pi-1, /);
   });
 });

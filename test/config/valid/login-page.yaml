@@ -1,5 +1,4 @@
 # warn: bramble:platform.monitoring.receivers: nobody gets alerts: they only show in Alertmanager and Grafana; list a receiver
-# warn: bramble:ops.appBackups: nothing is backed up: name a place at ops.appBackups, see docs/runbooks/backup.md
 # warn: bramble:network.homeOnly: is not set, so a port that your router forwards to 192.168.1.150 publishes every app: set it to true, and to publish single apps see docs/apps/public.md
 cluster: { source: existing, kubeconfigPath: ~/.kube/config, context: talos }
 network:
@@ -10,3 +9,4 @@ platform:
     authentication: { type: users, users: [{ name: owner, role: admin }, { name: guest }] }
 media: { login: { method: external } }
 apps: { notes: { image: "acme/notes:1", port: 80, host: notes, login: gate } }
+ops: { appBackups: { enabled: false } }

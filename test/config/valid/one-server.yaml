@@ -1,7 +1,7 @@
 # warn: bramble:hosts: one server: the cluster is down whenever it is; three survive the loss of one
 # warn: bramble:network.ingressAddress: is not set: Traefik takes a free address of the pools, which may change, and your DNS records would then be wrong; set it (`kubectl -n traefik get service traefik` shows today's)
 # warn: bramble:platform.monitoring.receivers: nobody gets alerts: they only show in Alertmanager and Grafana; list a receiver
-# warn: bramble:k3s.snapshots.offHost: nothing is backed up, because there is no second host with a pinned key to copy to: set k3s.snapshots.offHost to a place outside, see docs/runbooks/backup.md
+# warn: bramble:k3s.snapshots.offHost: the snapshots of etcd are on their server alone: set k3s.snapshots.offHost to a place outside, see docs/runbooks/backup.md
 hosts:
   - { name: pi-1, address: 192.168.1.21, role: server }
 ssh: { requireHostKeys: false }

@@ -159,11 +159,11 @@ describe("bramble apps backup", () => {
   it(
     "names the fix where nothing is backed up, and the apps where one is unknown",
     from(file, async (stack) => {
-      const config = configSchema.parse({ ...ownCluster, hosts: ownCluster.hosts.slice(0, 1) });
+      const config = configSchema.parse({ ...ownCluster, ops: { appBackups: { enabled: false } } });
       const nowhere = await stack.command("shop", (app) =>
         backUpAppData({ ...app, config }, undefined),
       );
-      assert.match(nowhere.error, /set a destination at ops\.appBackups/);
+      assert.match(nowhere.error, /backs up no data of apps: see ops\.appBackups/);
       assert.match(
         (await backUp(stack, "jellyfin")).error,
         /jellyfin is not an app with backups: choose one of shop, worker, wiki, store$/,

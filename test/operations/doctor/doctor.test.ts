@@ -303,7 +303,7 @@ describe("operations/doctor", () => {
         "pods unknown",
         "refused ok",
         "releases unknown",
-        "backups warn",
+        "backups unknown",
       ],
     );
   });

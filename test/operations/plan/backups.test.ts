@@ -83,8 +83,8 @@ describe("what a plan says of the backups", () => {
       `${ofCluster} still go to nas.lan:/b`,
       "no longer backed up: apps/notes-data",
     ]);
-    const single = { hosts: ownCluster.hosts.slice(0, 1), k3s: {} };
-    const [first = "", second = ""] = lines({}, single);
+    const ignoredPlaces = ["pi-1", "pi-2", "pi-3", "pi-4"];
+    const [first = "", second = ""] = lines({}, apps({ ignoredPlaces }));
     assert.match(first, /^the apps' backups stop, /);
     assert.match(second, /^the cluster's snapshots are no longer copied off the servers, /);
     assert.deepEqual(lines({ media: {} }, { media: {}, ...notes({ backup: false }) }), [

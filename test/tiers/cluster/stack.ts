@@ -98,7 +98,8 @@ export async function apply(
     secretKeys: ["bramble:kubeconfig"],
     config: {
       ...(Object.fromEntries(kept) as object),
-      "bramble:cluster": JSON.stringify({ name: "production", source: "existing" }),
+      "bramble:cluster": JSON.stringify({ name: "production", source: "existing", timeZone }),
+      "bramble:ops": JSON.stringify({ appBackups: { enabled: false } }),
       "bramble:media": JSON.stringify(merged(stackMedia, change)),
       "bramble:charts": JSON.stringify({ mirror: await placeholderCharts() }),
       "bramble:kubeconfig": kubeconfig ?? "",

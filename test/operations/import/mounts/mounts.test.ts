@@ -15,7 +15,7 @@ const stack = {
   },
   storage: { nfs: { server: "192.0.2.5", path: "/export/home" } },
   ssh: { requireHostKeys: false },
-  media: { timeZone: "Europe/Oslo" },
+  ops: { appBackups: { nfs: { server: "192.0.2.6", path: "/copies" } } },
 };
 
 interface Given extends Partial<Pick<Project, "volumes" | "secrets" | "configs">> {

@@ -4,10 +4,7 @@ import { labUp } from "../../../../lab/lab";
 import { savedCluster } from "../../support/saved";
 import { asRoot, hasCluster, lab, labOptions } from "./lab";
 
-/**
- * The server bramble-1 and the agent bramble-4, with the guestbook and no media app. One host alone
- * would have no backups.
- */
+/** The server bramble-1 and the agent bramble-4, with the guestbook and no media app. */
 export const saved = savedCluster(lab, __filename, async () => {
   assert.equal(await labUp({ ...labOptions, oneServer: true }), 0);
 });

@@ -78,7 +78,7 @@ function sections(host: Host, { hosts }: Situation): Record<string, unknown> {
       ingressAddress: "198.51.100.150",
     },
     storage: { nfs },
-    ops: { appBackups: { nfs: { ...nfs, path: "/backups" } } },
+    ops: { appBackups: { nfs: { server: "198.51.100.6", path: "/backups" } } },
     apps: { notes: { image: "127.0.0.1:5000/notes:1.0.0", port: 80 } },
   };
 }

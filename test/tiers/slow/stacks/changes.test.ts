@@ -144,7 +144,10 @@ describe("the backup before a change", () => {
   it("is a warning in a stack without backups", async () => {
     const { api: _api, ...left } = apps;
     assert.deepEqual(
-      await previewed({ ops: {}, apps: { ...left, shop: { ...apps.shop, image: "acme/shop:2" } } }),
+      await previewed({
+        ops: { appBackups: { enabled: false } },
+        apps: { ...left, shop: { ...apps.shop, image: "acme/shop:2" } },
+      }),
       ["api", "shop"].map(
         (app) =>
           `no backup of ${app} before this change, because the stack has no backups: see ops.appBackups`,

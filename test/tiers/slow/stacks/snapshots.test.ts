@@ -85,6 +85,7 @@ describe("copies off the hosts", () => {
     const found = await registrationsOf({
       ...withCopies(ownCluster.hosts.slice(0, 1), { s3: undefined, nfs }),
       storage: { nfs: { host: "pi-1", path: nfs.path } },
+      media: { enabled: false },
     });
     assert.match(text(find(found, "pi-1-snapshot-destination"), "stdin"), /^group=1000$/m);
     const { dependsOn } = find(found, "pi-1-destination-proof");
@@ -140,8 +141,12 @@ describe("copies off the hosts", () => {
   });
 
   it("have a key to open them before there are any, so that turning them off loses none", async () => {
-    const [host] = ownCluster.hosts;
-    const without = await registrationsOf({ ...ownCluster, hosts: [host] });
+    const ops = { appBackups: { enabled: false, ignoredPlaces: ["pi-1"] } };
+    const without = await registrationsOf({
+      ...ownCluster,
+      hosts: ownCluster.hosts.slice(0, 1),
+      ops,
+    });
     assert.equal(find(without, "recovery-key").inputs["algorithm"], "ED25519");
     assert.ok(!without.some(({ name }) => name.endsWith("-snapshots")));
   });

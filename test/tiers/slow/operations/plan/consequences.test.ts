@@ -68,7 +68,7 @@ describe("what a change of Bramble's own program is said to do", () => {
   });
 
   it("loses nothing with the claims of a NAS that gets other backups, or none", async () => {
-    const nas = (path: string) => ({ ops: { appBackups: { nfs: { server: "10.69.1.5", path } } } });
+    const nas = (path: string) => ({ ops: { appBackups: { nfs: { server: "10.69.1.6", path } } } });
     const off = { ops: { appBackups: { enabled: false } } };
     for (const more of [nas("/c"), { ops: {} }, off]) {
       const found = await changed({ ...ownCluster, ...nas("/b") }, more);

@@ -83,7 +83,7 @@ describe("the consequences of a change to an app's volumes", () => {
     const renamed = await changed({ name: "other" });
     assert.deepEqual(
       [renamed.removed.map(({ name }) => name), renamed.losses],
-      [["notes-data"], []],
+      [["apps-backup-notes-data", "notes-data"], []],
     );
     assert.match(renderDifference(renamed, "main"), /^- \w+ notes-data: retained, /m);
     assert.match(renderMarkdown(renamed, "main"), /^- `\w+ notes-data`: retained, /m);

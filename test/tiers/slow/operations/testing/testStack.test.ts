@@ -174,8 +174,10 @@ describe("testStack", () => {
     assert.deepEqual(stack.publicApps, ["blog", "hydra"]);
   });
 
-  it("calls nothing backed up if the backups have no destination", async () => {
-    const { volumes } = await tested({ "Pulumi.home.yaml": stackFile({ k3s: { snapshots: {} } }) });
+  it("calls nothing backed up if the backups are turned off", async () => {
+    const { volumes } = await tested({
+      "Pulumi.home.yaml": stackFile({ ops: { appBackups: { enabled: false } } }),
+    });
     assert.deepEqual(
       volumes,
       ["apps/blog-data", "apps/notes-uploads", "postgres/notes"].map((name) => ({

@@ -43,7 +43,7 @@ const everything = {
   secrets: { rotated: { argoCdPassword: "2026-02-01T00:00:00Z" } },
   k3s: {
     ...ownCluster.k3s,
-    snapshots: { offHost: { nfs: { server: "10.69.1.5", path: "/copies" } } },
+    snapshots: { offHost: { nfs: { server: "10.69.1.6", path: "/copies" } } },
     registries: { mirrors: { "*": {} } },
   },
   platform: { tracing: { enabled: true } },

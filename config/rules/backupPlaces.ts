@@ -1,0 +1,76 @@
+// Refuses a stack whose data would have no backups, or none that outlast the server of that data.
+import { mediaRows } from "../apps/stackApps";
+import { ownClaims } from "../apps/volumes";
+import { appBackupDestination, canBackUpApps, hasData } from "../derived";
+import { ignoredHosts } from "../keepers";
+import { manualPage } from "../problems/manual";
+import type { Problems } from "../problems/problems";
+import type { Config } from "../schema";
+import { destinationKinds } from "../sections/destination";
+import { nfsExportOf } from "../sections/storage";
+
+const nfsClass = "nfs-client";
+
+function* missingPlaceProblems(config: Config): Problems {
+  const { cluster, ops, ssh } = config;
+  if (!ops.appBackups.enabled || !hasData(config) || canBackUpApps(config)) return;
+  const isIgnored = ignoredHosts(config).length > 0;
+  // Other rules report a cluster without hosts, and a host whose key is required.
+  if (cluster.source === "k3s" && !isIgnored && ssh.requireHostKeys) return;
+  const onHosts = isIgnored
+    ? "shorten ops.appBackups.ignoredPlaces, "
+    : "give a host its hostKey, ";
+  yield {
+    path: "ops.appBackups",
+    message: `the apps' data has no place for its backups: ${cluster.source === "k3s" ? onHosts : ""}name ops.appBackups.nfs, .s3 or .ssh, or set enabled: false; see ${manualPage("runbooks/backup.md#where-backups-go")}`,
+    choices: [
+      { effect: "go without backups", keys: ["ops", "appBackups", "enabled"], value: false },
+    ],
+  };
+}
+
+/** The volumes on the stack's NFS server that get backups. The media library gets none. */
+function backedUpOnNfs({ apps, media }: Config): string[] {
+  const claims = [apps, media.enabled ? mediaRows(media) : {}]
+    .flatMap((rows) => [...ownClaims(rows).values()])
+    .filter(
+      ({ volume: { shared, storageClass = shared ? nfsClass : "", backup } }) =>
+        backup && storageClass === nfsClass,
+    )
+    .map(({ claim }) => claim);
+  const hasSettings = media.enabled && media.storage.configClass === nfsClass;
+  return [...claims, ...(hasSettings ? ["the media apps' settings"] : [])];
+}
+
+function* sameServerProblems(config: Config): Problems {
+  const [destination, [first]] = [appBackupDestination(config), backedUpOnNfs(config)];
+  const kind = destinationKinds.find((one) => destination?.[one]);
+  const server = nfsExportOf(config)?.server.toLowerCase();
+  if (!destination || !kind || !first || !server) return;
+  const { nfs, ssh, s3 } = destination;
+  const target = nfs?.server ?? ssh?.host ?? URL.parse(s3?.endpoint ?? "")?.hostname ?? "";
+  const addressOf = (name: string) =>
+    config.hosts.find((host) => host.name === name)?.address ?? name;
+  if (addressOf(target.toLowerCase()) !== addressOf(server)) return;
+  const isOwn = destination === config.ops.appBackups;
+  const keys = isOwn ? ["ops", "appBackups", kind] : ["k3s", "snapshots", "offHost"];
+  const hasHosts = config.cluster.source === "k3s";
+  yield {
+    path: keys.join("."),
+    message: `${target} would hold both ${first} and the backups, and lose them together: name another destination${hasHosts ? ", or remove this one to use the hosts" : ""}`,
+    ...(hasHosts && {
+      choices: [
+        {
+          effect: "keep the backups on the hosts, and none on that server",
+          keys,
+          value: undefined,
+        },
+      ],
+    }),
+  };
+}
+
+export function* backupPlaceProblems(config: Config): Problems {
+  yield* missingPlaceProblems(config);
+  yield* sameServerProblems(config);
+}
