@@ -6,6 +6,7 @@ import { kubeconfigFileProblems, localFileProblems } from "../config/rules/local
 import type { Config } from "../config/schema";
 import { asTyped } from "../config/read/asTyped";
 import { misplacedKeys } from "../config/read/misplacedKeys";
+import { sharedExportProblems } from "../config/read/neighbours";
 import { passphraseProblems } from "../config/secrets/passphraseProblems";
 import { didYouMean, problem, type Problem, type Problems } from "../config/problems/problems";
 import { environmentAdvice, namesEnvironment } from "../config/read/environment";
@@ -214,6 +215,7 @@ export function loadSettings(directory: string = process.cwd()): Settings {
     ...parsed.problems,
     ...(parsed.draft === undefined ? [] : localFileProblems(parsed.draft)),
     ...(parsed.draft === undefined ? [] : chartFileProblems(parsed.draft)),
+    ...(parsed.draft && file ? sharedExportProblems(parsed.draft, stack, directory) : []),
     ...(own?.problems ?? []),
     // A kubeconfig in the encrypted config takes precedence over the file.
     ...(parsed.draft && rawValue("kubeconfig") === undefined

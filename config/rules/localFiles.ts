@@ -3,7 +3,7 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import type { Config } from "../schema";
 import { type Problem, problem, type Problems } from "../problems/problems";
-import { kubeconfigMistakes } from "../secrets/values";
+import { contextsIn, kubeconfigMistakes } from "../secrets/values";
 import { isChartDirectory } from "../../catalogue/charts";
 
 /** Expands `~` in a local path to the home directory. */
@@ -70,9 +70,22 @@ function* caFileProblems({ k3s }: Pick<Config, "k3s">): Problems {
 export function kubeconfigFileProblems({ cluster }: Config): Problem[] {
   const { source, kubeconfigPath, context } = cluster;
   if (source !== "existing" || kubeconfigPath === undefined) return [];
-  return fileProblems("cluster.kubeconfigPath", kubeconfigPath, (text) =>
+  const found = fileProblems("cluster.kubeconfigPath", kubeconfigPath, (text) =>
     kubeconfigMistakes(text, context),
   );
+  if (found.length > 0 || context !== undefined) return found;
+  const names = contextsIn(readFileSync(localPath(kubeconfigPath), "utf8"));
+  return [
+    {
+      path: "cluster.context",
+      message: `is not set, so each run would go to whichever cluster kubectl uses then: name one of ${names.join(", ")}`,
+      choices: names.map((value) => ({
+        effect: `deploy to ${value}`,
+        keys: ["cluster", "context"],
+        value,
+      })),
+    },
+  ];
 }
 
 /**

@@ -39,6 +39,10 @@ const kubeconfigSchema = z.looseObject({
   "current-context": z.string().optional(),
 });
 
+/** The names of the contexts in a kubeconfig that has no mistakes. */
+export const contextsIn = (text: string): string[] =>
+  kubeconfigSchema.parse(parseQuietly(text, "it")).contexts.map(({ name }) => name);
+
 /** Files with relative paths, which cannot be resolved because the kubeconfig is passed as text. */
 const relativeFile =
   /["']?(?:certificate-authority|client-certificate|client-key|tokenFile)["']?: +["']?[^"'\s/~][^"'\s]*/;

@@ -35,7 +35,9 @@ export const cluster = z.strictObject({
   kubeconfigPath: nonEmpty
     .optional()
     .describe("Existing cluster: kubeconfig file on this machine. Or set the secret `kubeconfig`."),
-  context: nonEmpty.optional().describe("Existing cluster: context in the kubeconfig."),
+  context: nonEmpty
+    .optional()
+    .describe("Existing cluster: context in the kubeconfig. Required with `kubeconfigPath`."),
   dnsAddress: address
     .optional()
     .describe("Existing cluster: ClusterIP of its DNS server. Only apps with `networks` need it."),

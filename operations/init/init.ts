@@ -8,6 +8,7 @@ import { type DestinationConfig, destinationKinds } from "../../config/sections/
 import { dnsLabel } from "../../config/values/fields";
 import { ownProgram } from "../../config/stored/ownCode";
 import { projectFileIn } from "../../config/read/stackFile";
+import { neighboursOf } from "../../config/read/neighbours";
 import { lackingValues, openRecovery } from "../../config/stored/recoveryFile";
 import { sshKeyMistakes } from "../../config/secrets/values";
 import { ownNetwork } from "../lib/ownNetwork";
@@ -208,7 +209,9 @@ async function askForStack(options: InitOptions, stack: string): Promise<string>
   if (network === undefined) {
     options.print("Found no network with a router: the addresses are examples, so use your own.\n");
   }
-  return schemaLine + (await stackTextFrom(asker(options), stack, network, options.print));
+  const { directory, print } = options;
+  const others = existsSync(directory) ? neighboursOf(stack, directory) : [];
+  return schemaLine + (await stackTextFrom(asker(options), stack, network, print, others));
 }
 
 /**

@@ -2,9 +2,10 @@ import { parse, stringify } from "yaml";
 import { z } from "zod";
 import { k3sDefaults } from "../../catalogue/k3s";
 import { retainingClass } from "../../catalogue/storageClasses";
-import { formatAddress, parseRange } from "../../config/values/addresses";
+import { formatAddress, overlaps, parseRange } from "../../config/values/addresses";
 import { address, addressRange, dnsName } from "../../config/values/fields";
 import { quotedForGo } from "../../config/read/goYaml";
+import type { Neighbour } from "../../config/read/neighbours";
 import { parseConfig } from "../../config/read/parse";
 import { problemLine } from "../../config/problems/problems";
 import type { Config } from "../../config/schema";
@@ -34,18 +35,34 @@ const nfsExport = z
 
 /**
  * Suggests addresses near a given one: within its /24, or within this machine's network if that is
- * smaller.
+ * smaller. It leaves out those of the folder's other stacks.
  */
-function suggestionsNear(near: string, network: OwnNetwork | undefined) {
+function suggestionsNear(
+  near: string,
+  network: OwnNetwork | undefined,
+  others: readonly Neighbour[],
+) {
   const known = network && isIn(network.subnet, near) ? network : undefined;
   const bits = Math.max(24, Number(known?.subnet.split("/")[1] ?? 24));
   const first = parseRange(`${near}/${String(bits)}`)?.first ?? 0;
   const at = (offset: number) => formatAddress(first + Math.floor(offset));
-  const [api = "", ...hosts] = [10, 11, 12, 13, 14, 15, 16]
-    .map(at)
-    .filter((one) => one !== known?.gateway && one !== known?.address);
+  const ranges = others.flatMap(({ hosts, k3s, network: { pools }, storage }) => [
+    ...pools.flatMap((pool) => pool.addresses),
+    ...[...hosts.map((host) => host.address), k3s.virtualIp, storage.nfs?.server].map(
+      (one = "") => `${one}/32`,
+    ),
+  ]);
+  const taken = ranges.flatMap((text) => parseRange(text) ?? []);
+  const isFree = (text: string) => {
+    const range = parseRange(text);
+    return range !== undefined && !taken.some((other) => overlaps(other, range));
+  };
   const scale = 2 ** (24 - bits);
-  return { api, hosts: hosts.slice(0, 4).join(" "), pool: `${at(150 * scale)}-${at(180 * scale)}` };
+  const [api = "", ...hosts] = Array.from({ length: 70 * scale }, (_, index) => at(10 + index))
+    .filter((one) => one !== known?.gateway && one !== known?.address)
+    .filter((one) => isFree(`${one}/32`));
+  const pools = [150, 190, 115].map((start) => `${at(start * scale)}-${at((start + 30) * scale)}`);
+  return { api, hosts: hosts.slice(0, 4).join(" "), pool: pools.find(isFree) ?? "" };
 }
 
 /** Writes an answer as a YAML string, so that `007` and `true` stay text. */
@@ -87,6 +104,7 @@ async function existingText(ask: Ask, name: string): Promise<string> {
  *
  * @param network the network of this machine, if it has one.
  * @param print prints what was turned off or reduced so that the stack fits the hosts.
+ * @param others the other stacks of the folder.
  * @throws Error with one line per mistake if the answers contradict each other.
  */
 export async function stackTextFrom(
@@ -94,15 +112,16 @@ export async function stackTextFrom(
   name: string,
   network: OwnNetwork | undefined,
   print: (text: string) => void = () => undefined,
+  others: readonly Neighbour[] = [],
 ): Promise<string> {
   const example = network?.address ?? "192.168.1.1";
   const hosts = await ask(
     "Addresses of your hosts (none: a Kubernetes cluster that you have)",
-    suggestionsNear(example, network).hosts,
+    suggestionsNear(example, network, others).hosts,
     addresses,
   );
   if (hosts === null) return existingText(ask, name);
-  const near = suggestionsNear(hosts[0] ?? example, network);
+  const near = suggestionsNear(hosts[0] ?? example, network, others);
   const user = await ask("User on the hosts, who may use sudo", "pi", userName);
   const api = await ask("Free address for the Kubernetes API", near.api, address);
   const pool = await ask(
@@ -110,7 +129,13 @@ export async function stackTextFrom(
     near.pool,
     addressRange,
   );
-  const domain = await ask("Domain of the apps", "bramble.home.arpa", dnsName);
+  const usualDomain = "bramble.home.arpa";
+  const isTaken = others.some((other) => other.network.domain === usualDomain);
+  const domain = await ask(
+    "Domain of the apps",
+    isTaken ? `${name}.home.arpa` : usualDomain,
+    dnsName,
+  );
   const nas = await ask(
     "NFS export with no_root_squash for Plex, Radarr and the like (server:/path; none: without these apps)",
     "none",

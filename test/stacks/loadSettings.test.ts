@@ -100,7 +100,7 @@ describe("loadSettings", () => {
     await withFolder(async (folder) => {
       const kubeconfigPath = join(folder, "config");
       writeFileSync(kubeconfigPath, kubeconfig("key"));
-      const cluster = { source: "existing", kubeconfigPath };
+      const cluster = { source: "existing", kubeconfigPath, context: "default" };
       assert.deepEqual((await load({ ...existing, cluster }, {})).lines, []);
     });
   });

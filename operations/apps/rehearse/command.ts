@@ -31,7 +31,8 @@ export function rehearseApps(options: StackTarget): Promise<number> {
   const { stack, directory } = options;
   const config = readStackConfig(stack, directory);
   return withKubeconfig(stack, config, directory, async (kubeconfigPath, context, kubectl) => {
-    const cluster = { kubeconfigPath, context };
+    const current = () => kubectl(["config", "current-context"]);
+    const cluster = { kubeconfigPath, context: context ?? (await current()).trim() };
     const derived = parseConfig(rehearsalSections(config, cluster));
     if (derived.config === undefined) {
       throw new Error(derived.problems.map(problemLine).join("\n"));

@@ -11,7 +11,7 @@ export const sampleApp = "prowlarr";
 
 export interface RehearsalCluster {
   readonly kubeconfigPath: string;
-  readonly context: string | undefined;
+  readonly context: string;
 }
 
 /** Config values of a stack file, by section. */

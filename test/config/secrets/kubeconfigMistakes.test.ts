@@ -64,7 +64,10 @@ current-context: a`,
         `cluster.kubeconfigPath: ${file} is not a file on this machine`,
       ]);
       writeFileSync(file, good);
-      assert.deepEqual(problems(), []);
+      assert.deepEqual(problems(), [
+        "cluster.context: is not set, so each run would go to whichever cluster kubectl uses then: name one of default",
+      ]);
+      assert.deepEqual(problems({ context: "default" }), []);
       assert.deepEqual(problems({ context: "talos" }), [
         `cluster.kubeconfigPath: ${file} has no context talos, but default`,
       ]);

@@ -90,7 +90,7 @@ const sections = (kubeconfigPath: string) => ({
   hosts: [],
   k3s: {},
   storage: {},
-  cluster: { name: "talos", source: "existing", kubeconfigPath },
+  cluster: { name: "talos", source: "existing", kubeconfigPath, context: "default" },
   platform: {
     ...Object.fromEntries(
       ["traefik", "metallb", "certManager", "monitoring", "logging", "argocd"].map((part) => [
@@ -99,7 +99,7 @@ const sections = (kubeconfigPath: string) => ({
       ]),
     ),
   },
-  ops: { statusPage: off, probes: off },
+  ops: { statusPage: off, probes: off, appBackups: off },
   media: {
     namespace,
     wiring: off,

@@ -316,7 +316,7 @@ describe("the keys of the backups, with the Pulumi CLI", () => {
     writeFileSync(at("kubeconfig"), kubeconfig("S2V5").replace("https://127.0.0.1:6443", server));
     const salt = /^encryptionsalt.*/m.exec(read("Pulumi.home.yaml"))?.[0] ?? "";
     const config = {
-      cluster: { source: "existing", kubeconfigPath: "kubeconfig" },
+      cluster: { source: "existing", kubeconfigPath: "kubeconfig", context: "default" },
       media: { enabled: false },
       ops: { appBackups: { enabled: false }, statusPage: { enabled: false } },
       platform: Object.fromEntries(

@@ -202,7 +202,8 @@ describe("plan reads a stack file as the CLI does", () => {
       "Pulumi.home.yaml",
       `encryptionsalt: ${salt}
 config:
-  cluster: { source: existing, kubeconfigPath: kubeconfig }
+  cluster: { source: existing, kubeconfigPath: kubeconfig, context: default }
+  ops: { appBackups: { enabled: false } }
   platform: { metallb: { enabled: false } }
   apps:
     notes: { image: "example.com/notes:1.0", environment: { ${variables} } }

@@ -20,7 +20,7 @@ const real = configSchema.parse({
   ops: { appBackups: { nfs: { server: "nas.lan", path: "/copies" } } },
 });
 
-const cluster = { kubeconfigPath: "/root/kubeconfig", context: undefined };
+const cluster = { kubeconfigPath: "/root/kubeconfig", context: "default" };
 
 function derived(config: Config = real): Config {
   const { config: checked, problems } = parseConfig(rehearsalSections(config, cluster));
