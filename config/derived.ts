@@ -1,5 +1,5 @@
 import { formatAddress, parseRange } from "./values/addresses";
-import { establishedZone, presentZone } from "./values/timeZones";
+import { defaultTimeZone, establishedZone, presentZone } from "./values/timeZones";
 import { databaseName } from "./apps/schema";
 import { hasBackedUpVolume } from "./apps/volumes";
 import { type DestinationConfig, destinationKinds } from "./sections/destination";
@@ -69,8 +69,8 @@ export function clusterDns({ cluster, k3s }: Pick<Config, "cluster" | "k3s">): s
 }
 
 /** The time zone of the apps' backups and schedules, and of the hosts' updates, as hosts name it. */
-export function timeZoneOf({ cluster, media }: Pick<Config, "cluster" | "media">): string {
-  const name = cluster.timeZone ?? media.timeZone;
+export function timeZoneOf({ cluster }: Pick<Config, "cluster">): string {
+  const name = cluster.timeZone ?? defaultTimeZone;
   return cluster.source === "existing" ? establishedZone(name) : presentZone(name);
 }
 

@@ -24,6 +24,7 @@ export const configSchema = z.strictObject({
     .describe(
       "Files and folders with more settings, such as `[apps, shared.yaml]`. The later file wins, and the stack file wins over all.",
     ),
+  edition,
   ...hostSections.shape,
   platform: platform.prefault({}).describe("The platform's releases."),
   media: media.prefault({}).describe("The media stack."),

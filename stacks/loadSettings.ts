@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { editionProblems, runMigrate } from "../config/edition";
 import { sizeWarnings } from "../config/rules/size";
 import { configKeys, parseConfig, readValue, secretsOfApps } from "../config/read/parse";
 import { readKeyring } from "../config/stored/keyring";
@@ -30,6 +31,7 @@ import {
 import { secretUrlFindings } from "../config/calls/rules";
 import { type OwnDashboard, readDashboards } from "../config/dashboards/read";
 import { chartFileProblems } from "../components/platform/chartFiles";
+import { isOfEarlierEdition } from "../components/keyring/Keyring";
 import { isConfigSecret } from "../components/engine/sdk";
 
 /** The complete configuration of a stack. */
@@ -213,6 +215,7 @@ export function loadSettings(directory: string = process.cwd()): Settings {
     ...misplaced.problems,
     ...typed.problems,
     ...parsed.problems,
+    ...(parsed.draft === undefined ? [] : editionProblems(values, isOfEarlierEdition)),
     ...(parsed.draft === undefined ? [] : localFileProblems(parsed.draft)),
     ...(parsed.draft === undefined ? [] : chartFileProblems(parsed.draft)),
     ...(parsed.draft && file ? sharedExportProblems(parsed.draft, stack, directory) : []),
@@ -243,6 +246,8 @@ export function loadSettings(directory: string = process.cwd()): Settings {
     void pulumi.log.warn(lineOf(warning));
   }
   if (parsed.config === undefined || problems.length > 0) {
+    if (problems.some(({ choices }) => choices))
+      advice.push(`To choose from a list, ${runMigrate.replace("<stack>", stack)}`);
     throw new pulumi.RunError(
       [`Pulumi.${stack}.yaml has errors; no changes made`, ...problems.map(lineOf), ...advice].join(
         "\n",

@@ -31,7 +31,7 @@ export function media(
       media: config.media,
       secrets,
       sidecarSecrets,
-      timeZone: config.cluster.timeZone && timeZoneOf(config),
+      timeZone: timeZoneOf(config),
       keyring,
       since: config.secrets.rotated,
       delivery: config.delivery.by,

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Snapshots } from "../components/backup/Snapshots";
+import { timeZoneOf } from "../config/derived";
 import { keepers } from "../config/keepers";
 import { namedFiles } from "../config/rules/localFiles";
 import { usualCopies } from "../config/sections/k3s";
@@ -67,7 +68,7 @@ export function snapshots(
     recipient,
     owner,
     recoveryFile: sealRecoveryFile(namedFiles(config), namedDashboards(config.platform)),
-    schedule: calendarIn(schedule, config.cluster.timeZone),
+    schedule: calendarIn(schedule, timeZoneOf(config)),
     gone,
     survivor: hosts.find(({ site }) => site === undefined),
     servers: isCopied ? hosts.filter(({ role }) => role === "server") : [],

@@ -23,6 +23,7 @@ export interface Inputs {
   readonly update?: string;
   readonly environment?: Readonly<Record<string, string>>;
   readonly runs?: number;
+  readonly edition?: number;
 }
 
 interface Outputs {

@@ -45,7 +45,7 @@ function unmetSettings({ k3s, ssh }: HostSections, hasLogins: boolean): Problem[
 /** Adds what a stack without apps needs of its hosts. Monitoring may be added without Bramble. */
 function standingAlone(given: HostSections): HostsConfig {
   const { snapshots } = given.k3s;
-  const schedule = cronIn(snapshots.schedule, undefined);
+  const schedule = cronIn(snapshots.schedule, defaultTimeZone);
   const sections = { ...given, k3s: { ...given.k3s, snapshots: { ...snapshots, schedule } } };
   const backups = { ...sections, ops: { appBackups: { ignoredPlaces: [] } } };
   const needs = {

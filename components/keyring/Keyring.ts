@@ -7,6 +7,7 @@ import { outside, stackForCli } from "../engine/outside";
 import { projectRoot } from "../engine/project";
 import { runsOf } from "../engine/Task";
 import type { Inputs } from "../engine/past";
+import { presentEdition } from "../../config/edition";
 import { keepVariable } from "../../config/secrets/copiedKeys";
 import {
   exportedKeys,
@@ -36,6 +37,21 @@ export interface Standing {
   readonly trace?: string;
 }
 
+const type = "bramble:backup:Keyring";
+
+/**
+ * Whether the stack was last deployed by a release with other defaults. The first release had no
+ * keyring. Without a state, as in a plan or after a destroy, only the keys tell that the stack has
+ * been deployed; today's releases write the edition into the stack file with them.
+ */
+export function isOfEarlierEdition(): boolean {
+  const run = outside();
+  const recorded = run?.recorded(type, "keys");
+  if (recorded) return recorded.inputs?.edition !== presentEdition;
+  const hasObjects = run?.past?.resources.some((one) => one.type.startsWith("kubernetes:"));
+  return hasObjects === true || givenKeyring() !== undefined;
+}
+
 /** Name of the resource that writes the keys into the stack file. */
 export const keyringResource = "keyring";
 
@@ -62,7 +78,7 @@ export class Keyring extends pulumi.ComponentResource {
   standing = recordedStanding();
 
   constructor(private readonly given: GivenKeys) {
-    super("bramble:backup:Keyring", "keys");
+    super(type, "keys", { edition: presentEdition });
     [this.stored, this.resolve] = pulumi.deferredOutput();
     this.inStackFile = pulumi.output(given.keyring).apply(readKeyring);
     // Unsaved keys outlast a destroy in the state, and so do the backups that were made with them.
@@ -165,6 +181,7 @@ export class Keyring extends pulumi.ComponentResource {
       ...(outside() && {
         PROJECT_FOLDER: relative(process.cwd(), projectRoot()) || ".",
         STACK_FILE: shown(stackFile()),
+        EDITION: String(presentEdition),
         ...(file.named !== undefined && { CONFIG_FILE: file.named }),
         // A destroy does not run the program, so the state must say whether the keys are saved.
         ...(!file.isRead && {

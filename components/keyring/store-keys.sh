@@ -21,6 +21,10 @@ write_keys() {
     fix="$file is missing: put it back; if it has moved, or the stack has a new name, run pulumi up first"
     return 1
   fi
+  # Keys without an edition would mark the file as one of an earlier release.
+  if [[ -n ${EDITION:-} ]] && ! grep -Eq 'bramble:edition"?:' "$file"; then
+    config set edition "$EDITION" --type int </dev/null >/dev/null || return
+  fi
   while read -r name coded; do
     [[ $name != given ]] || continue
     value=$(printf %s "$coded" | base64 -d) || return

@@ -24,6 +24,7 @@ import { pinsOf, volumesFor } from "../../config/apps/mediaFolders";
 import type { OwnAppConfig } from "../../config/apps/schema";
 import { mediaRow, mediaRows, shippedRow } from "../../config/apps/stackApps";
 import { ownClaims } from "../../config/apps/volumes";
+import { defaultTimeZone } from "../../config/values/timeZones";
 import { keyVariable } from "./wiring/spec.ts";
 import { configClaims, configVolume } from "../../config/apps/mediaClaims";
 
@@ -68,7 +69,7 @@ export function hasLogin({ wiring, login }: MediaConfig): boolean {
 
 export const scriptsPath = "/wiring";
 
-export function commonEnvironment({ puid, pgid, timeZone }: MediaConfig) {
+export function commonEnvironment({ puid, pgid, timeZone = defaultTimeZone }: MediaConfig) {
   return { PUID: String(puid), PGID: String(pgid), TZ: timeZone };
 }
 

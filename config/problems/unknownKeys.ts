@@ -203,8 +203,7 @@ function misplaced({ key, value, schemas, at, blankKeys }: UnknownKey): string |
   );
   const below = nearby(sameNameBelow(schema)).filter(({ path }) => !path.includes("sidecars"));
   const elsewhere = sameNameBelow(schemas[0] ?? schema).filter(
-    // `cluster.timeZone` does all that `media.timeZone` does.
-    ({ path }) => !path.includes("<name>") && written(path) !== "media.timeZone",
+    ({ path }) => !path.includes("<name>"),
   );
   return (
     moveTo(below, at === "" ? "" : `${at}.`) ??

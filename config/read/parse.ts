@@ -4,7 +4,7 @@ import { releaseSecretKeys } from "../sections/releases";
 import { type Config, configSchema } from "../schema";
 import { oddCharacterWarnings, type Problem, valueAt } from "../problems/problems";
 import { withoutGatedAddresses } from "../rules/gate";
-import { withNewKeys } from "./renamedKeys";
+import { oldKeyProblems } from "./renamedKeys";
 import { timeZoneWarnings, withTimeZone } from "./timeZone";
 import { checkRules } from "../rules/all";
 import { childOf } from "../problems/schemaTree";
@@ -40,26 +40,22 @@ export function schemaAt(path: readonly PropertyKey[]): z.core.$ZodType {
 
 /**
  * Validates a configuration against the schema and the cross-field rules, and reports all problems
- * at once. Keys with an old name are accepted, with a warning. Does not access any files.
+ * at once. Does not access any files.
  *
- * @param given top-level keys without the `bramble:` prefix, as written in the stack file.
+ * @param values top-level keys without the `bramble:` prefix, as written in the stack file.
  */
-export function parseConfig(given: Values): Parsed {
-  const { values, warnings: renamed } = withNewKeys(given);
+export function parseConfig(values: Values): Parsed {
+  const old = oldKeyProblems(values);
+  if (old.length > 0) return { problems: old, warnings: [] };
   const {
     input,
     data,
     problems: ofForm,
   } = applySchema({ schema: configSchema, checkRules }, values);
-  if (data === undefined) return { problems: ofForm, warnings: renamed };
+  if (data === undefined) return { problems: ofForm, warnings: [] };
   const draft = withTimeZone(data);
   const { problems, warnings: ofRules } = checkRules(draft);
-  const warnings = [
-    ...renamed,
-    ...oddCharacterWarnings(input),
-    ...timeZoneWarnings(input, draft),
-    ...ofRules,
-  ];
+  const warnings = [...oddCharacterWarnings(input), ...timeZoneWarnings(draft), ...ofRules];
   if (problems.length > 0) return { draft, problems, warnings };
   return { config: withoutGatedAddresses(draft), draft, problems, warnings };
 }

@@ -1,5 +1,5 @@
-import { Document } from "yaml";
-import { type Problem, valueAt } from "../problems/problems";
+import { runMigrate } from "../edition";
+import { problem, type Problem, valueAt } from "../problems/problems";
 
 /** A key of the stack file that was renamed or removed. */
 export interface RenamedKey {
@@ -26,18 +26,19 @@ export const renamedKeys: readonly RenamedKey[] = [
   { from: "policy", since: "0.1.0" },
   { from: "deployerKubeconfig", since: "0.1.0" },
   { from: "trailKey", since: "0.1.0" },
+  {
+    from: "media.timeZone",
+    to: "cluster.timeZone",
+    since: "0.7.0",
+    effect: () => "your own apps get it as TZ too",
+  },
 ];
 
 type Values = Readonly<Record<string, unknown>>;
 
-/**
- * The old keys that a configuration contains. An old key is skipped if its new key is set too: only
- * the user knows which value is right, so the schema reports the old key as unknown.
- */
-export function oldKeysIn(values: Values, table = renamedKeys): readonly RenamedKey[] {
-  const isSet = (path: string) => valueAt(values, path.split(".")) !== undefined;
-  return table.filter(({ from, to }) => isSet(from) && (to === undefined || !isSet(to)));
-}
+/** The old keys that a configuration contains. */
+export const oldKeysIn = (values: Values, table = renamedKeys): readonly RenamedKey[] =>
+  table.filter(({ from }) => valueAt(values, from.split(".")) !== undefined);
 
 export function fateOf({ from, to, since, effect }: RenamedKey, values: Values): string {
   const fate = to === undefined ? `was removed in ${since}` : `is called ${to} since ${since}`;
@@ -45,22 +46,5 @@ export function fateOf({ from, to, since, effect }: RenamedKey, values: Values):
   return result === undefined ? fate : `${fate}, so ${result}`;
 }
 
-/** Moves values from old paths to new ones, with a warning for each. */
-export function withNewKeys(
-  values: Values,
-  table = renamedKeys,
-): { values: Values; warnings: Problem[] } {
-  const old = oldKeysIn(values, table);
-  if (old.length === 0) return { values, warnings: [] };
-  const document = new Document(values);
-  for (const { from, to } of old) {
-    const value = document.getIn(from.split("."), true);
-    document.deleteIn(from.split("."));
-    if (to !== undefined) document.setIn(to.split("."), value);
-  }
-  const warnings = old.map((row) => ({
-    path: row.from,
-    message: `${fateOf(row, values)}: run bramble migrate --stack <stack>`,
-  }));
-  return { values: document.toJS() as Values, warnings };
-}
+export const oldKeyProblems = (values: Values, table = renamedKeys): Problem[] =>
+  oldKeysIn(values, table).map((row) => problem(row.from, `${fateOf(row, values)}: ${runMigrate}`));

@@ -44,7 +44,7 @@ export const cluster = z.strictObject({
   timeZone: timeZone
     .optional()
     .describe(
-      "Time zone of all schedules, and `TZ` of every app that sets none. A change restarts the apps, and k3s on one server at a time. Schedules take an old name, such as `Asia/Calcutta`, for the present one.",
+      "Time zone of all schedules, and `TZ` of every app that sets none. Default: UTC. A change restarts the apps, and k3s on one server at a time. Schedules take an old name, such as `Asia/Calcutta`, for the present one.",
     ),
   people,
 });

@@ -29,8 +29,7 @@ import {
 } from "../values/fields";
 import type { PlatformConfig } from "./platform";
 import { problem, type Problems } from "../problems/problems";
-import { cron, timeZone } from "../values/schedules";
-import { defaultTimeZone } from "../values/timeZones";
+import { cron } from "../values/schedules";
 
 const wiring = z.strictObject({
   enabled: z
@@ -205,11 +204,6 @@ export const media = z.strictObject({
   podSecurity: podSecurityLevel
     .default("privileged")
     .describe("Pod Security level of the namespace (enforce, audit and warn)."),
-  timeZone: timeZone
-    .default(defaultTimeZone)
-    .describe(
-      "Only without `cluster.timeZone`: `TZ` of the media apps, and time zone of the apps' backups and schedules and of `updates.window`.",
-    ),
   puid: atLeast(0).default(1000).describe("User id the apps run as."),
   pgid: atLeast(0).default(1000).describe("Group id the apps run as."),
   requestManager: z
@@ -264,7 +258,10 @@ export const media = z.strictObject({
     ),
 });
 
-export type MediaConfig = z.output<typeof media>;
+export type MediaConfig = z.output<typeof media> & {
+  /** That of `cluster.timeZone`; see read/timeZone.ts. */
+  readonly timeZone?: string | undefined;
+};
 
 function* sidecarProblems(media: MediaConfig, app: MediaAppName): Problems {
   for (const [name, sidecar] of Object.entries(media.apps[app].sidecars)) {

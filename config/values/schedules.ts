@@ -124,10 +124,10 @@ export const snapshotCron = schedule((text) => {
 export const zoneOfCron = (text: string): string | undefined => cronZone.exec(text)?.[1];
 
 /** A valid schedule of snapshots with the present name of its own time zone, or else of `zone`. */
-export function cronIn(text: string, zone: string | undefined): string {
+export function cronIn(text: string, zone: string): string {
   const own = zoneOfCron(text);
   if (own !== undefined) return text.replace(`=${own}`, `=${presentZone(own)}`);
-  return zone === undefined ? text : `CRON_TZ=${presentZone(zone)} ${text}`;
+  return `CRON_TZ=${presentZone(zone)} ${text}`;
 }
 
 const weekdays = String.raw`(?:(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*(?:,|\.\.|-)?)+`;
@@ -168,9 +168,9 @@ export function zoneOfCalendar(text: string): string | undefined {
 }
 
 /** A valid calendar event with the present name of its own time zone, or else of `zone`. */
-export function calendarIn(text: string, zone: string | undefined): string {
+export function calendarIn(text: string, zone: string): string {
   const own = zoneOfCalendar(text);
   if (own !== undefined) return text.replace(/\S+(?= *$)/, presentZone(own));
-  if (zone === undefined || lastWordOf(text) !== undefined) return text;
+  if (lastWordOf(text) !== undefined) return text;
   return `${fieldsOf(text).join(" ")} ${presentZone(zone)}`;
 }

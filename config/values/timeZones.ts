@@ -55,4 +55,4 @@ export function establishedZone(name: string): string {
 }
 
 /** The time zone of a stack that names none. */
-export const defaultTimeZone = "America/Los_Angeles";
+export const defaultTimeZone = "UTC";

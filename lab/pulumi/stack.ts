@@ -70,9 +70,10 @@ export function stackFileOf({ folder, name }: Omit<LabStack, "engine">): StackFi
     : {};
 }
 
-const keptKeys = inventoryNames
-  .filter((name) => inventory[name].isKept)
-  .map((name) => `${projectName}:${name}`);
+/** What `pulumi up` writes into the stack file. */
+const keptKeys = [...inventoryNames.filter((name) => inventory[name].isKept), "edition"].map(
+  (name) => `${projectName}:${name}`,
+);
 
 /** Replaces the plain values of a stack's file. Its salt, its keys and the listed secrets stay. */
 export function writeValues(

@@ -402,6 +402,6 @@ Next, ${next}. Add what is exported to the profile of your shell, too.
   cd ${shellQuote(directory)}
 ${isOnPath ? "" : `  export PATH="$HOME/.pulumi/bin:$PATH"\n`}  export PULUMI_CONFIG_PASSPHRASE_FILE=~/${passphrase} PULUMI_OPTION_SUPPRESS_OUTPUTS=true
 ${sshKey === ".ssh/bramble" ? `  export BRAMBLE_IDENTITY=~/${sshKey}\n` : ""}  ${command}
-${recovered === undefined ? "" : `  npx bramble cluster restore --everything --recovery-key ${shellQuote(resolve(options.recoveryKey ?? ""))}\n`}`);
+${recovered === undefined ? "" : `  npx bramble migrate\n  npx bramble cluster restore --everything --recovery-key ${shellQuote(resolve(options.recoveryKey ?? ""))}\n`}`);
   return 0;
 }

@@ -1,38 +1,35 @@
-import { fateOf, oldKeysIn, renamedKeys } from "../../config/read/renamedKeys";
-import { linkRunbooks } from "../init/linkRunbooks";
-import { projectName, readStackFile, settingsIn, stackLayers } from "../lib/stackFile/read";
-import { editedTexts, layerValue, type StackEdits, writeTexts } from "../lib/stackFile/edit";
+import { valueAt } from "../../config/problems/problems";
+import { fateOf, oldKeysIn, type RenamedKey, renamedKeys } from "../../config/read/renamedKeys";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
+import { editedTexts, layerNode, type StackEdits, writeTexts } from "../lib/stackFile/edit";
+import { projectName, readStackFile, settingsIn, stackLayers } from "../lib/stackFile/read";
 
-interface Migration extends StackTarget {
-  readonly table?: typeof renamedKeys;
-}
-
-/** Gives the keys of a stack file their new names, and removes those that nothing reads. */
-export function migrate({ stack, directory, print, table = renamedKeys }: Migration): number {
+/** Gives the keys in a stack's files their new names, and removes those that nothing reads. */
+export function renameKeys({ stack, directory, print }: StackTarget, table = renamedKeys): void {
   // These leave out the secrets of apps, which may have the name of a removed key.
   const settings = new Map(settingsIn(readStackFile(stack, {}, directory).config));
   const rows = table.filter(({ from }) => settings.has(from.split(".")[0] ?? ""));
+  const layers = stackLayers(stack, directory);
   // A new name changes no value, so a file that other stacks include is changed too.
-  const files = stackLayers(stack, directory).map((layer) => ({
-    layer,
-    old: oldKeysIn(layer.values, rows),
-  }));
+  const files = layers.map((layer, index) => {
+    // A new key has always won over its old one, also from an earlier file.
+    const isOverridden = ({ to }: RenamedKey) =>
+      to !== undefined &&
+      layers.slice(0, index + 1).some(({ values }) => valueAt(values, to.split(".")) !== undefined);
+    const old = oldKeysIn(layer.values, rows).map((row) =>
+      isOverridden(row) ? { from: row.from, since: row.since } : row,
+    );
+    return { layer, old };
+  });
   const byFile = files.map(({ layer, old }) => {
     const edits = old.flatMap(({ from, to }) => [
       [from, undefined],
-      ...(to === undefined ? [] : [[to, layerValue(layer, from, directory)]]),
+      ...(to === undefined ? [] : [[to, layerNode(layer, from, directory)?.clone()]]),
     ]);
     return [layer, Object.fromEntries(edits) as StackEdits] as const;
   });
-  const texts = editedTexts(new Map(byFile), directory);
-  writeTexts(texts, directory);
+  writeTexts(editedTexts(new Map(byFile), directory), directory);
   for (const { layer, old } of files)
-    for (const row of old) print(`${projectName}:${row.from} ${fateOf(row, layer.values)}\n`);
-  for (const name of texts.keys()) print(`${name} is changed\n`);
-  if (texts.size === 0) print("no old keys; no changes made\n");
-  // Folders from earlier releases lack the link to the runbooks, and users run this command after
-  // each update.
-  linkRunbooks(directory, print);
-  return 0;
+    for (const row of old)
+      print(`${layer.name}: ${projectName}:${row.from} ${fateOf(row, layer.values)}\n`);
 }

@@ -63,9 +63,26 @@ describe("loadSettings", () => {
     assert.equal(kubeconfig, undefined);
   });
 
-  it("goes on with a stack file that still has a removed secret", async () => {
+  it("sends a stack file that still has a removed secret to `migrate`", async () => {
     const { lines } = await load(sound, { sshPrivateKey: "key", trailKey: "old" });
-    assert.deepEqual(lines, []);
+    assert.deepEqual(lines.slice(1), [
+      "bramble:trailKey: was removed in 0.1.0: run bramble migrate --stack home",
+    ]);
+  });
+
+  it("gives no new default to a stack that an earlier release has deployed", async () => {
+    const keys = { sshPrivateKey: "key", keyring: '{"format":3,"keys":{}}' };
+    assert.deepEqual((await load(sound, keys)).lines.slice(1), [
+      "bramble:cluster.timeZone: is not set, and its default has changed from America/Los_Angeles to UTC: run bramble migrate --stack home",
+    ]);
+    for (const more of [{ edition: 2 }, { cluster: { timeZone: "Asia/Tokyo" } }])
+      assert.deepEqual((await load({ ...sound, ...more }, keys)).lines, []);
+    assert.match((await load({ ...sound, edition: 3 }, keys)).lines.join(), /a newer Bramble/);
+  });
+
+  it("names `migrate` where only the owner can decide", async () => {
+    const { lines } = await load({ ...sound, apps: { db: { image: "mariadb:11.8" } } });
+    assert.equal(lines.at(-1), "To choose from a list, run bramble migrate --stack home");
   });
 
   it("tells every mistake of a file in one error, one line each, under the file's name", async () => {
@@ -108,7 +125,11 @@ describe("loadSettings", () => {
   for (const name of secretNames) {
     it(`refuses ${name} in clear text and does not repeat it`, async () => {
       const canary = "c4nary-value";
-      const { lines } = await load(sound, { sshPrivateKey: "key", [name]: canary }, [name]);
+      const { lines } = await load(
+        { ...sound, edition: 2 },
+        { sshPrivateKey: "key", [name]: canary },
+        [name],
+      );
       assert.deepEqual(lines.slice(1), [
         `bramble:${name}: is in clear text: change the value, then ${setSecretCommand("home", name)}`,
       ]);

@@ -18,7 +18,6 @@ import { withHostNeeds } from "../../config/hostNeeds";
 const cluster = { name: "home", timeZone: "Europe/Oslo" };
 const earlier = {
   ...ownCluster,
-  media: { timeZone: "Asia/Tokyo" },
   updates: { window: "04:00-06:00" },
   apps: { nightly: { image: "example.org/app:1", schedule: "0 3 * * *" } },
 };
@@ -35,7 +34,7 @@ async function zonesOf(sections: Record<string, unknown>) {
 }
 
 describe("cluster.timeZone", () => {
-  it("sets every schedule and the media apps' TZ, also beside media.timeZone", async () => {
+  it("sets every schedule and the media apps' TZ", async () => {
     const { jobs, media, hosts } = await zonesOf({ ...earlier, cluster });
     for (const text of [
       "--time-zone Europe/Oslo",
@@ -46,11 +45,11 @@ describe("cluster.timeZone", () => {
     assert.deepEqual([jobs, media], [new Set(["Europe/Oslo"]), "Europe/Oslo"]);
   });
 
-  it("leaves snapshots and the wiring in the hosts' zone while it is unset", async () => {
+  it("is UTC for every schedule and the media apps while it is unset", async () => {
     const { jobs, media, hosts } = await zonesOf(earlier);
-    assert.deepEqual([jobs, media], [new Set(["Asia/Tokyo", undefined]), "Asia/Tokyo"]);
-    assert.ok(hosts.includes("--time-zone Asia/Tokyo"));
-    assert.ok(!/CRON_TZ|:00 Asia/.test(hosts));
+    assert.deepEqual([jobs, media], [new Set(["UTC"]), "UTC"]);
+    for (const text of ["--time-zone UTC", "00/6:30:00 UTC", "CRON_TZ=UTC 0 */6"])
+      assert.ok(hosts.includes(text), text);
     assert.ok(hosts.includes("nfs-common tzdata"));
   });
 
@@ -65,7 +64,7 @@ describe("cluster.timeZone", () => {
 
   it("keeps an old name on an existing cluster only if its hosts may lack the present one", () => {
     const zoneIn = (timeZone: string) =>
-      timeZoneOf(configSchema.parse({ ...existingCluster, media: { timeZone } }));
+      timeZoneOf(configSchema.parse({ cluster: { ...existingCluster.cluster, timeZone } }));
     assert.deepEqual(["Asia/Calcutta", "Europe/Kiev", "Europe/Kyiv"].map(zoneIn), [
       "Asia/Kolkata",
       "Europe/Kiev",
@@ -96,20 +95,8 @@ describe("cluster.timeZone", () => {
       upkeepArgs(withHostNeeds(draft), "pi-1")[1],
       "Europe/Oslo Asia/Tokyo Europe/Brussels",
     );
-    assert.equal(calendarIn(offHost.schedule, undefined), "03:00 Europe/Brussels");
+    assert.equal(calendarIn(offHost.schedule, "UTC"), "03:00 Europe/Brussels");
     assert.equal(calendarIn("03:00 CEST", "Europe/Oslo"), "03:00 CEST");
-  });
-
-  it("warns only of a media.timeZone that was written and differs", () => {
-    const warned = (media: object) =>
-      parseConfig({ ...earlier, cluster, media })
-        .warnings.filter(({ path }) => path === "media.timeZone")
-        .map(({ message }) => message);
-    assert.deepEqual([earlier.media, {}, { timeZone: "Europe/Oslo" }].map(warned), [
-      ["Asia/Tokyo is ignored, because cluster.timeZone is Europe/Oslo: remove this key"],
-      [],
-      [],
-    ]);
   });
 
   it("keeps the zone that a schedule names itself", () => {

@@ -20,7 +20,8 @@ export function mediaConfig(changes: Record<string, unknown> = {}): MediaConfig 
   const apps = Object.fromEntries(
     Object.entries(requiredAddresses).map(([name, address]) => [name, { address }]),
   );
-  return configSchema.parse({ media: { apps, ...changes } }).media;
+  const { media } = configSchema.parse({ media: { apps, ...changes } });
+  return { ...media, timeZone: "America/Los_Angeles" };
 }
 
 /** The settings of one app. */

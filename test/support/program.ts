@@ -1,4 +1,5 @@
 import { loadSettings } from "../../stacks/loadSettings";
+import { presentEdition } from "../../config/edition";
 import type { SecretName } from "../../config/secrets/given";
 import {
   type InProcessResult,
@@ -127,8 +128,13 @@ async function runProgramAnew(
 ): Promise<InProcessResult<EnvironmentOutputs>> {
   const required = { sshPrivateKey: "key", kubeconfig: kubeconfig("key") };
   const given = Object.entries({ ...required, ...secrets });
+  // `pulumi up` writes the edition with the keys.
+  const written = {
+    ...(secrets.keyring !== undefined && { edition: presentEdition }),
+    ...sections,
+  };
   const config = [
-    ...Object.entries(sections).map(([key, value]) => [`bramble:${key}`, JSON.stringify(value)]),
+    ...Object.entries(written).map(([key, value]) => [`bramble:${key}`, JSON.stringify(value)]),
     ...given.map(([key, value]) => [`bramble:${key}`, value]),
   ];
   return withoutStackTraces(() =>

@@ -1,5 +1,5 @@
 import { appBackupDestination } from "../../../config/derived";
-import type { Config } from "../../../config/schema";
+import type { Config, MediaConfig } from "../../../config/schema";
 
 export const rehearsalNamespace = "media-test";
 
@@ -42,7 +42,8 @@ const small = "1Gi";
  * @throws Error with one line if the real stack uses the rehearsal namespace.
  */
 export function rehearsalSections(config: Config, cluster: RehearsalCluster): Sections {
-  const { media, platform, ops, network } = config;
+  const { platform, ops, network } = config;
+  const { timeZone, ...media }: MediaConfig = config.media;
   if (media.namespace === rehearsalNamespace) {
     throw new Error(
       `media.namespace is ${rehearsalNamespace}, where rehearsals take place and everything is removed: the real stack needs another one`,
@@ -73,7 +74,12 @@ export function rehearsalSections(config: Config, cluster: RehearsalCluster): Se
   const { s3, nfs, ssh } = destination ?? {};
   const appBackups = destination ? { s3, nfs, ssh, hour, keep, objects: false } : off;
   return {
-    cluster: { name: `${config.cluster.name}-rehearsal-${run}`, source: "existing", ...cluster },
+    cluster: {
+      name: `${config.cluster.name}-rehearsal-${run}`,
+      source: "existing",
+      timeZone,
+      ...cluster,
+    },
     network: { domain: network.domain },
     platform: {
       ...Object.fromEntries(platformParts.map((part) => [part, off])),

@@ -17,6 +17,7 @@ import { keyringResource } from "../../../components/keyring/Keyring";
 import { apiThrough } from "../../../components/cluster/kubectl";
 import { readLedger, restoredSince } from "../../../components/backup/observe";
 import { recordedVersion } from "../../../components/k3s/recordedVersion";
+import { requireDeployable } from "../../lib/stackFile/read";
 import { keepVersion } from "../keepVersion";
 import { replacedState } from "../../../components/engine/state";
 import { backupNameEntry, backupNameOf } from "../../../config/stored/backupName";
@@ -136,6 +137,7 @@ export async function restoreEverything(options: Options): Promise<number> {
   const [mistake] = recoveryKeyMistakes(await readFile(options.recoveryKey, "utf8"));
   if (mistake !== undefined)
     throw new Error(`${options.recoveryKey} ${mistake}: name your copy of the recovery key`);
+  requireDeployable(stack, directory);
   const { states, lost } = await lookAtHosts(access);
   if (lost.length > 0) {
     const reasons = lost.map(({ reason }) => reason);

@@ -28,7 +28,7 @@ const systemPaths = [
 
 function setZone(
   { to: { service, storage, note }, key, source }: MountUse,
-  { cluster, media }: Config,
+  { cluster }: Config,
 ): void {
   if (textOf(fieldsOf(service.values["environment"])["TZ"]).trim() !== "") {
     note(key, `${source}: left out, because TZ gives the time zone`, "minor");
@@ -39,9 +39,8 @@ function setZone(
   ) {
     note(key, `${source}: left out, because cluster.timeZone gives the time zone`, "minor");
   } else if (!("TZ" in storage.environment)) {
-    const usual = media.enabled ? media.timeZone : ownZone();
     const named = /\/zoneinfo\/(?:posix\/)?(.+)/.exec(source)?.[1];
-    const zone = presentZone(named ?? cluster.timeZone ?? usual);
+    const zone = presentZone(named ?? cluster.timeZone ?? ownZone());
     storage.environment["TZ"] = zone;
     note(key, `${source}: is now TZ=${zone}; correct it if the old host had another zone`, "minor");
   }

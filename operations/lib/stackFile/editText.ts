@@ -79,7 +79,8 @@ const options = { compat: "yaml-1.1", merge: true, customTags, lineWidth: 0 } as
  * reindented if the given text does not parse.
  */
 function parsed(given: string): { readonly text: string; readonly document: Document } {
-  const text = strictlyIndented(given);
+  // Pulumi's parser ends a line at a lone CR too, and this one does not.
+  const text = strictlyIndented(given.replaceAll(/\r(?!\n)/g, "\n"));
   const document = parseDocument(text, options);
   const [mistake] = document.errors;
   if (mistake !== undefined) {
@@ -247,9 +248,9 @@ const valuesOf = (document: Document): unknown => document.toJS({ maxAliasCount:
  * @throws Error with one line if a path leads through a value that is not a map.
  */
 export function editText(given: string, edits: StackEdits, kind: FileKind): string {
-  if (given.includes("\r\n") && !/(?<!\r)\n/.test(given)) {
-    return editText(given.replaceAll("\r\n", "\n"), edits, kind).replaceAll("\n", "\r\n");
-  }
+  const [end] = /\r\n?/.exec(given) ?? [];
+  if (end !== undefined && !/(?<!\r)\n/.test(given))
+    return editText(given.replaceAll(/\r\n?/g, "\n"), edits, kind).replaceAll("\n", end);
   const { text, document: original } = parsedOnce(given);
   const document = original.clone();
   for (const [path, value] of Object.entries(edits)) editOne(document, path, value, kind);

@@ -1,3 +1,5 @@
+import { editionProblems } from "../../../config/edition";
+import type { Problem } from "../../../config/problems/problems";
 import { stackFileIn } from "../../../config/read/stackFile";
 import { encryptedPlaceholder } from "../../../config/secrets/values";
 import { parseConfig, readValue, secretsOfApps } from "../../../config/read/parse";
@@ -115,6 +117,16 @@ export function readStackValues(stack: string, directory: string) {
   return asTyped(Object.fromEntries(values), changedIn(stackLayers(stack, directory))).values;
 }
 
+function refusal(stack: string, directory: string, problems: readonly Problem[]): Error {
+  const layers = stackLayers(stack, directory);
+  const lines = problems.map((one) => locatedLine(one, layers, directory));
+  return new Error(
+    [`Pulumi.${stack}.yaml has errors; no changes made`, ...lines]
+      .join("\n")
+      .replaceAll("<stack>", stack),
+  );
+}
+
 /**
  * Reads the config from a stack file, for commands that need hosts and settings but no secrets.
  * Only the schema is checked; cross-field rules, such as a missing host key, are left to the
@@ -124,16 +136,20 @@ export function readStackValues(stack: string, directory: string) {
  */
 export function readStackConfig(stack: string, directory: string = projectDirectory): Config {
   const { draft, problems } = parseConfig(readStackValues(stack, directory));
-  if (draft === undefined) {
-    const layers = stackLayers(stack, directory);
-    const lines = problems.map((one) => locatedLine(one, layers, directory));
-    throw new Error(
-      [`Pulumi.${stack}.yaml has errors; no changes made`, ...lines]
-        .join("\n")
-        .replaceAll("<stack>", stack),
-    );
-  }
+  if (draft === undefined) throw refusal(stack, directory, problems);
   return draft;
+}
+
+/**
+ * For a command that must know before its first step that `pulumi up` will take the stack file.
+ *
+ * @throws Error with one line per problem if the file is from an earlier release, or breaks a rule.
+ */
+export function requireDeployable(stack: string, directory: string): void {
+  const values = readStackValues(stack, directory);
+  const hasKeys = () => `${projectName}:keyring` in readStackFile(stack, {}, directory).config;
+  const problems = [...parseConfig(values).problems, ...editionProblems(values, hasKeys)];
+  if (problems.length > 0) throw refusal(stack, directory, problems);
 }
 
 /**

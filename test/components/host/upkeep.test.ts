@@ -41,7 +41,7 @@ describe("hosts on a UPS", () => {
 
   it("ask a NAS, and need no driver for it", () => {
     assert.deepEqual(argsOf({ server: "ups@nas.lan", shutdownAt: 50 }, "pi-1"), [
-      ...["--zones", "America/Los_Angeles"],
+      ...["--zones", "UTC"],
       ...["--modules", "vxlan"],
       "--ups",
       "--ups ups@nas.lan --at 50 --wait 0",

@@ -59,6 +59,28 @@ describe("the keys of a run that has read an unknown file", () => {
   });
 });
 
+describe("the edition of a stack file", () => {
+  const stored = (text: string) =>
+    withFolder(async (cwd) => {
+      const file = join(cwd, "Pulumi.home.yaml");
+      writeFileSync(file, text);
+      const record = `pulumi() { echo "  bramble:$3: $4" >>"$file"; }`;
+      const environment = { STACK: "home", EDITION: "2" };
+      await run("bash", ["-c", `${record}\n${script}store_keys`], { cwd, input: "", environment });
+      return readFileSync(file, "utf8").slice(text.length);
+    });
+
+  it("is written with the keys, once", async () => {
+    assert.equal(await stored("config:\n"), "  bramble:edition: 2\n");
+    assert.equal(await stored("config:\n  bramble:edition: 2\n"), "");
+  });
+
+  it("is not taken from a chart's value of that name", async () => {
+    const text = "config:\n  bramble:releases:\n    git:\n      values:\n        edition: ce\n";
+    assert.equal(await stored(text), "  bramble:edition: 2\n");
+  });
+});
+
 describe("`pulumi destroy` and the keys of the backups", () => {
   it("stops on a CI runner whose checkout would be their only place", async () => {
     const { code, stderr } = await destroy("config:\n", "true");

@@ -203,7 +203,7 @@ describe("media stack", () => {
 
   it("restarts the apps when the common environment changes", () => {
     const before = renderDeployment(appSettings("radarr").spec).spec.template;
-    const elsewhere = mediaConfig({ timeZone: "Europe/Berlin" });
+    const elsewhere = { ...mediaConfig(), timeZone: "Europe/Berlin" };
     const after = renderDeployment(appSettings("radarr", elsewhere).spec).spec.template;
     assert.notDeepEqual(before.metadata.annotations, after.metadata.annotations);
   });

@@ -297,7 +297,10 @@ describe("a key with nothing below it", () => {
 
   it("stays in a chart's values, where it removes a default", () => {
     const platform = { traefik: { values: { ports: { web: null } } } };
-    assert.deepEqual(parseConfig({ platform }).draft, configSchema.parse({ platform }));
+    assert.deepEqual(
+      parseConfig({ platform }).draft?.platform,
+      configSchema.parse({ platform }).platform,
+    );
   });
 
   it("is refused where leaving it out would lose something", () => {

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
+import { problemLine } from "../../../config/problems/problems";
 import { parseConfig } from "../../../config/read/parse";
-import { withNewKeys } from "../../../config/read/renamedKeys";
+import { oldKeyProblems } from "../../../config/read/renamedKeys";
+import { ownCluster } from "../../support/program";
 
 const table = [
   { from: "network.lan", to: "ssh.jump.range", since: "2.0.0" },
@@ -8,46 +10,30 @@ const table = [
 ];
 
 describe("config/read/renamedKeys", () => {
-  it("reads a value under its old name, and says how to change the file", () => {
-    const { values, warnings } = withNewKeys(
-      { network: { lan: [1], domain: "a.b" }, ssh: { user: "pi" }, cluster: { access: {} } },
-      table,
-    );
-    assert.deepEqual(values, {
-      network: { domain: "a.b" },
-      ssh: { user: "pi", jump: { range: [1] } },
-      cluster: {},
-    });
-    assert.deepEqual(warnings, [
-      {
-        path: "network.lan",
-        message: "is called ssh.jump.range since 2.0.0: run bramble migrate --stack <stack>",
-      },
-      {
-        path: "cluster.access",
-        message: "was removed in 0.1.0: run bramble migrate --stack <stack>",
-      },
+  it("says what has become of an old key, and names the command that changes the file", () => {
+    const values = { network: { lan: [1], domain: "a.b" }, cluster: { access: {} } };
+    assert.deepEqual(oldKeyProblems(values, table).map(problemLine), [
+      "bramble:network.lan: is called ssh.jump.range since 2.0.0: run bramble migrate --stack <stack>",
+      "bramble:cluster.access: was removed in 0.1.0: run bramble migrate --stack <stack>",
     ]);
   });
 
-  it("leaves an old key alone whose new one is set too", () => {
-    const given = { network: { lan: [1] }, ssh: { jump: { range: [2] } } };
-    assert.deepEqual(withNewKeys(given, table), { values: given, warnings: [] });
-  });
-
   it("tells a stack of the deployer that it runs as admin", () => {
-    const warningFor = (access: string) =>
-      withNewKeys({ cluster: { access } }).warnings[0]?.message;
-    assert.match(warningFor("deployer") ?? "", /this stack now runs as admin, with all rights/);
-    assert.doesNotMatch(warningFor("admin") ?? "", /now runs/);
+    const lineFor = (access: string) => oldKeyProblems({ cluster: { access } })[0]?.message ?? "";
+    assert.match(lineFor("deployer"), /this stack now runs as admin, with all rights/);
+    assert.doesNotMatch(lineFor("admin"), /now runs/);
   });
 
-  it("accepts a stack file of before with its removed keys", () => {
-    const { problems, warnings } = parseConfig({ cluster: { access: { mode: "x" } }, policy: {} });
+  it("refuses a stack file with old keys, and calls none of them unknown", () => {
+    const old = { ...ownCluster, media: { timeZone: "Asia/Tokyo" }, policy: {} };
+    const { config, problems } = parseConfig(old);
+    assert.equal(config, undefined);
     assert.deepEqual(
-      problems.filter(({ message }) => message.includes("unknown")),
-      [],
+      problems.map(({ path, message }) => [path, message.includes("bramble migrate")]),
+      [
+        ["policy", true],
+        ["media.timeZone", true],
+      ],
     );
-    assert.deepEqual(warnings.map(({ path }) => path).slice(0, 2), ["cluster.access", "policy"]);
   });
 });

@@ -1,4 +1,5 @@
-cluster: { name: home, source: k3s }
+edition: 2
+cluster: { name: home, source: k3s, timeZone: Europe/Berlin }
 hosts:
   - name: pi-1
     address: 192.168.1.21
@@ -152,7 +153,6 @@ media:
   enabled: true
   namespace: films
   podSecurity: baseline
-  timeZone: Europe/Berlin
   puid: 2000
   pgid: 2000
   requestManager: seerr

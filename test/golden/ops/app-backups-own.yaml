@@ -17,7 +17,7 @@
   spec:
     suspend: true
     schedule: 5 4 * * *
-    timeZone: America/Los_Angeles
+    timeZone: UTC
     concurrencyPolicy: Forbid
     startingDeadlineSeconds: 43200
     successfulJobsHistoryLimit: 2
@@ -138,7 +138,7 @@
       bramble.dev/app: notes
   spec:
     schedule: 0 3 * * *
-    timeZone: America/Los_Angeles
+    timeZone: UTC
     concurrencyPolicy: Forbid
     startingDeadlineSeconds: 43200
     successfulJobsHistoryLimit: 2

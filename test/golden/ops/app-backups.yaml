@@ -48,7 +48,7 @@
       bramble.dev/app: prowlarr
   spec:
     schedule: 0 3 * * *
-    timeZone: America/Los_Angeles
+    timeZone: UTC
     concurrencyPolicy: Forbid
     startingDeadlineSeconds: 43200
     successfulJobsHistoryLimit: 2
@@ -185,7 +185,7 @@
     annotations: { description: Restores the newest backups for a trial, bramble.dev/destination: 790b68607c45 }
   spec:
     schedule: 40 6 * * 0
-    timeZone: America/Los_Angeles
+    timeZone: UTC
     concurrencyPolicy: Forbid
     startingDeadlineSeconds: 43200
     successfulJobsHistoryLimit: 2

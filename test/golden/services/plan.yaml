@@ -279,7 +279,7 @@
       schedule: 10 6 * * 0
       startingDeadlineSeconds: 43200
       successfulJobsHistoryLimit: 2
-      timeZone: America/Los_Angeles
+      timeZone: UTC
 - CronJob:
     apiVersion: batch/v1
     kind: CronJob
@@ -413,7 +413,7 @@
       schedule: 0 3 * * *
       startingDeadlineSeconds: 43200
       successfulJobsHistoryLimit: 2
-      timeZone: America/Los_Angeles
+      timeZone: UTC
 - CronJob:
     apiVersion: batch/v1
     kind: CronJob
@@ -547,7 +547,7 @@
       schedule: 5 3 * * *
       startingDeadlineSeconds: 43200
       successfulJobsHistoryLimit: 2
-      timeZone: America/Los_Angeles
+      timeZone: UTC
 - CronJob:
     apiVersion: batch/v1
     kind: CronJob
@@ -673,7 +673,7 @@
       schedule: 20 8 * * 0
       startingDeadlineSeconds: 43200
       successfulJobsHistoryLimit: 2
-      timeZone: America/Los_Angeles
+      timeZone: UTC
 - CronJob:
     apiVersion: batch/v1
     kind: CronJob
@@ -802,7 +802,7 @@
       schedule: 15 5 * * *
       startingDeadlineSeconds: 43200
       successfulJobsHistoryLimit: 2
-      timeZone: America/Los_Angeles
+      timeZone: UTC
 - CronJob:
     apiVersion: batch/v1
     kind: CronJob
@@ -922,7 +922,7 @@
       schedule: 15 7 * * 0
       startingDeadlineSeconds: 43200
       successfulJobsHistoryLimit: 2
-      timeZone: America/Los_Angeles
+      timeZone: UTC
 - CronJob:
     apiVersion: batch/v1
     kind: CronJob
@@ -1063,7 +1063,7 @@
       schedule: 10 4 * * *
       startingDeadlineSeconds: 43200
       successfulJobsHistoryLimit: 2
-      timeZone: America/Los_Angeles
+      timeZone: UTC
 - CronJob:
     apiVersion: batch/v1
     kind: CronJob
@@ -1176,7 +1176,7 @@
       schedule: 45 7 * * 0
       startingDeadlineSeconds: 43200
       successfulJobsHistoryLimit: 2
-      timeZone: America/Los_Angeles
+      timeZone: UTC
 - PersistentVolumeClaim:
     apiVersion: v1
     kind: PersistentVolumeClaim

@@ -297,7 +297,8 @@ describe("operations/plan/difference", () => {
     const canaries = ["c4n4ry-one", "c4n4ry-two"] as const;
     const plans: Plan[] = [];
     for (const [index, canary] of canaries.entries()) {
-      const sections: Sections = { ...existingCluster, media: { timeZone: `Etc/GMT+${index}` } };
+      const cluster = { ...existingCluster.cluster, timeZone: `Etc/GMT+${index}` };
+      const sections: Sections = { ...existingCluster, cluster };
       const { registrations } = await runProgram(sections, {
         secrets: { radarrApiKey: canary, kubeconfig: kubeconfig(canary) },
         outputs: plausibleOutputs,

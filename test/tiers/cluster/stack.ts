@@ -92,6 +92,7 @@ export async function apply(
     const value = config[`bramble:${name}`];
     return value === undefined ? [] : [[`bramble:${name}`, value]];
   });
+  const { timeZone } = JSON.parse(config["bramble:cluster"] ?? "{}") as Fields;
   const stackMedia = JSON.parse(config["bramble:media"] ?? "{}") as Fields;
   return program(lab, {
     folder: join(labFolder(lab), "program"),

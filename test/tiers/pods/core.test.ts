@@ -28,6 +28,8 @@ describe(`a stack of the last release, ${release}`, () => {
   before(async () => {
     await deployRelease(release, {
       ...onlyMedia("radarr"),
+      // `init` writes a zone. Without one, `migrate` would give the apps their TZ and so restart them.
+      "cluster.timeZone": "Europe/Berlin",
       "apps.diary": inShortLines(diary),
       "apps.onlooker": inShortLines(onlooker),
       "apps.early": inShortLines(unedited("early")),

@@ -4,11 +4,13 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { networkInterfaces, tmpdir } from "node:os";
 import { join } from "node:path";
+import { valueAt } from "../../../config/problems/problems";
 import { buildMirror } from "../../../lab/charts/charts";
 import { installEngine } from "../../../lab/pulumi/engine";
 import { type LabStack, pulumi, writeProject } from "../../../lab/pulumi/stack";
 import { buildStandin } from "../../../lab/standin";
 import { editStackFile } from "../../../operations/lib/stackFile/edit";
+import { migrate } from "../../../operations/migrate/migrate";
 import { isPrecious, storedReleases } from "../../support/released";
 import { type Bench, on } from "../backups/bench";
 import { usePostgres } from "../backups/postgresServer";
@@ -16,6 +18,8 @@ import { usePostgres } from "../backups/postgresServer";
 interface Step {
   readonly op: string;
   readonly urn: string;
+  readonly oldState?: object;
+  readonly newState?: object;
   readonly diffReasons?: readonly string[];
   readonly detailedDiff?: Readonly<Record<string, { readonly kind: string }>> | null;
 }
@@ -32,6 +36,7 @@ for (const archive of readdirSync(storedReleases)) {
     let stack: LabStack;
     let keys: Record<"appBackupPassword", string>;
     let steps: Step[];
+    let refusal: string;
 
     before(async () => {
       const folder = mkdtempSync(join(tmpdir(), "bramble-stored-"));
@@ -46,6 +51,8 @@ for (const archive of readdirSync(storedReleases)) {
       // These two folders were in the cache of another machine.
       const [{ directory }, mirror] = await Promise.all([buildStandin(), buildMirror()]);
       editStackFile("local", { "charts.mirror": mirror, "k3s.airGapDirectory": directory }, folder);
+      refusal = await pulumi(stack, ["preview"]).catch(String);
+      assert.equal(await migrate({ stack: "local", directory: folder, print: () => undefined }), 0);
       ({ steps } = (await json("preview", "--show-sames")) as { steps: Step[] });
     });
 
@@ -54,6 +61,14 @@ for (const archive of readdirSync(storedReleases)) {
     });
 
     const stepOf = (end: string) => steps.find(({ urn }) => urn.endsWith(end)) ?? assert.fail(end);
+
+    it("is refused until it is migrated, and then keeps its time zone", () => {
+      assert.match(refusal, /cluster\.timeZone: is not set, .*run bramble migrate --stack local/);
+      const zones = steps
+        .filter(({ urn, oldState }) => urn.includes(":CronJob::") && oldState)
+        .map(({ newState }) => valueAt(newState, ["inputs", "spec", "timeZone"]));
+      assert.deepEqual([...new Set(zones)], ["America/Los_Angeles"]);
+    });
 
     it("loses no resource, and replaces none that holds data or a key", () => {
       for (const kind of ["PrivateKey", "RandomPassword", "PersistentVolumeClaim", "Release"])

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { ownZone } from "../../../../config/values/schedules";
 import { resolve } from "node:path";
 import * as fc from "fast-check";
 import { parseConfig } from "../../../../config/read/parse";
@@ -313,7 +314,7 @@ describe("mounts of an import", () => {
       "/etc/machine-id": { hostPath: "/etc/machine-id", type: "File", readOnly: true },
       "/var/lib/containers/shop": { size, readOnly: true },
     });
-    assert.deepEqual([result.devices, result.environment], [["/dev/dri"], { TZ: "Europe/Oslo" }]);
+    assert.deepEqual([result.devices, result.environment], [["/dev/dri"], { TZ: ownZone() }]);
     for (const path of engines) assert.ok(result.notes.includes(`${path}: left out`), path);
   });
 

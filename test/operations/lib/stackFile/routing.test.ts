@@ -7,7 +7,7 @@ import {
   type StackEdits,
 } from "../../../../operations/lib/stackFile/edit";
 import { readStackValues } from "../../../../operations/lib/stackFile/read";
-import { migrate } from "../../../../operations/migrate/renameKeys";
+import { renameKeys } from "../../../../operations/migrate/renameKeys";
 import { withFiles } from "../../../support/files";
 import { stackWith, textsIn } from "../../../support/includes";
 
@@ -102,8 +102,8 @@ describe("an edit of a stack with included files", () => {
     withFiles(shared, (directory) => {
       let printed = "";
       const table = [{ from: "apps.wiki.before", to: "apps.wiki.args", since: "9.0.0" }];
-      migrate({ stack: "home", directory, table, print: (text) => (printed += text) });
-      assert.match(printed, /^apps\/wiki\.yaml is changed$/m);
+      renameKeys({ stack: "home", directory, print: (text) => (printed += text) }, table);
+      assert.match(printed, /^apps\/wiki\.yaml: bramble:apps\.wiki\.before is called/);
       assert.match(textsIn(directory)["apps/wiki.yaml"] ?? "", /args: \[ ?migrate ?\]/);
     }));
 });

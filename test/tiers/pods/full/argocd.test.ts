@@ -30,7 +30,7 @@ describe("the media stack, delivered by Argo CD in the cluster", () => {
   });
 
   it("changes an app only when the wave before it is ready", async () => {
-    await commit({ "media.timeZone": "Europe/Oslo" });
+    await commit({ "cluster.timeZone": "Europe/Oslo" });
     await delivered();
     assert.equal(await inApp("radarr", "echo $TZ", "media"), "Europe/Oslo");
     const ready = await podOf(

@@ -21,7 +21,7 @@ import type { StackEdits } from "../../../../operations/lib/stackFile/edit";
 import { outputOf } from "../../../../components/shared/run";
 import { isPrecious } from "../../../support/released";
 import { read } from "./diary";
-import { edit, kubectl, lab, labOptions, pulumi, server, up } from "./lab";
+import { command, edit, kubectl, lab, labOptions, pulumi, server, up } from "./lab";
 import { projectDirectory } from "../../../../operations/lib/ownPackage";
 
 /** Unpacks a release's program. It runs with the packages of this checkout. */
@@ -107,6 +107,7 @@ export async function keys(): Promise<unknown[]> {
 /** What `npm update` does in a user's folder: the program changes, and the stack file stays. */
 export async function useThisCheckout(): Promise<void> {
   await configureStack(await stackOf(lab), readLabStack(lab));
+  await command("migrate");
 }
 
 /** The row of an app in whose pod Bramble has no image of its own, and which needs no database. */

@@ -1,0 +1,131 @@
+import { Document, stringify } from "yaml";
+import { formerDefaultsIn, presentEdition } from "../../config/edition";
+import type { Choice, Problem } from "../../config/problems/problems";
+import { namesEnvironment } from "../../config/read/environment";
+import { locatedLine } from "../../config/read/include/lines";
+import { sharedExportProblems } from "../../config/read/neighbours";
+import { parseConfig } from "../../config/read/parse";
+import { readPulumiConfig } from "../../config/read/pulumiConfig";
+import { kubeconfigFileProblems } from "../../config/rules/localFiles";
+import { linkRunbooks } from "../init/linkRunbooks";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
+import { editStackFile, filesFor, stackValue } from "../lib/stackFile/edit";
+import { pathOf } from "../lib/stackFile/editText";
+import { projectName, readStackValues, stackLayers } from "../lib/stackFile/read";
+import { renameKeys } from "./renameKeys";
+
+interface Migration extends StackTarget {
+  /** Asks the owner. Unset without a terminal. */
+  readonly ask?: ((question: string) => Promise<string>) | undefined;
+}
+
+const changeOf = (keys: readonly string[], value: Choice["value"] | number): string =>
+  value === undefined
+    ? `no ${projectName}:${keys.join(".")}`
+    : `${projectName}:${keys.join(".")}: ${stringify(value, { collectionStyle: "flow" }).trim()}`;
+
+function write(
+  { stack, directory, print }: StackTarget,
+  keys: readonly string[],
+  value: Choice["value"] | number,
+  why = "",
+): void {
+  const path = pathOf(keys);
+  const file = filesFor(stack, [path], directory);
+  const node = typeof value === "object" ? new Document().createNode(value, { flow: true }) : value;
+  editStackFile(stack, { [path]: node }, directory);
+  print(`${file}: now has ${changeOf(keys, value)}${why}\n`);
+}
+
+const listOf = (choices: readonly Choice[]): string =>
+  choices
+    .map(({ effect, keys, value }, at) => `  ${at + 1}. ${effect}: ${changeOf(keys, value)}\n`)
+    .join("");
+
+async function chosen(
+  ask: NonNullable<Migration["ask"]>,
+  choices: readonly Choice[],
+): Promise<Choice | undefined> {
+  for (;;) {
+    const answer = await ask("Type a number, or press Enter to edit the file yourself: ");
+    const choice = choices[Number(answer) - 1];
+    if (answer === "" || choice) return choice;
+  }
+}
+
+/**
+ * Shows each problem of the stack, and writes the owner's choice where there is one. The files are
+ * read again after each answer, which may have solved other problems.
+ *
+ * @returns how many problems are left.
+ */
+async function solveProblems(migration: Migration): Promise<number> {
+  const { stack, directory, print, ask } = migration;
+  const problems = (): Problem[] => {
+    const { draft, problems: found } = parseConfig(readStackValues(stack, directory));
+    // A kubeconfig in the encrypted config takes precedence over the file.
+    const usesFile = draft && stackValue(stack, "kubeconfig", directory) === undefined;
+    return [
+      ...found,
+      ...(usesFile ? kubeconfigFileProblems(draft) : []),
+      ...(draft ? sharedExportProblems(draft, stack, directory) : []),
+    ];
+  };
+  const seen = new Set<string>();
+  for (;;) {
+    const next = problems().find(({ path, message }) => !seen.has(path + message));
+    if (next === undefined) return problems().length;
+    seen.add(next.path + next.message);
+    const { choices = [] } = next;
+    const line = locatedLine(next, stackLayers(stack, directory), directory);
+    print(`\n${line.replaceAll("<stack>", stack)}\n${listOf(choices)}`);
+    const choice = ask && choices.length > 0 ? await chosen(ask, choices) : undefined;
+    if (choice) write(migration, choice.keys, choice.value);
+  }
+}
+
+/** Writes down the former defaults that the stack relies on, and then its edition. */
+function keepDefaults(target: StackTarget): void {
+  const { stack, directory, print } = target;
+  const values = readStackValues(stack, directory);
+  // A power cut can leave the file empty, and its owner has to get it back as it was.
+  if (Object.keys(values).length === 0) return;
+  const found = formerDefaultsIn(values);
+  const file = readPulumiConfig(stack, directory);
+  // A value in the stack file would hide that of the environment, which only Pulumi can open.
+  if (file && namesEnvironment(file) && found.length > 0) {
+    for (const { path, was } of found)
+      print(`unless its environment sets ${path}, this stack has had ${was}: write that\n`);
+    return;
+  }
+  for (const { path, was, effect } of found)
+    write(target, path.split("."), was, `, which was the default; ${effect}`);
+  if (values["edition"] === undefined) write(target, ["edition"], presentEdition);
+}
+
+/**
+ * `bramble migrate`: brings the files of a stack of any release to ones that deploy the same data.
+ *
+ * @returns the exit code: 1 if the owner still has to decide or to fix something.
+ */
+export async function migrate({ print, ...options }: Migration): Promise<number> {
+  const said: string[] = [];
+  const migration = {
+    ...options,
+    print: (text: string) => {
+      said.push(text);
+      print(text);
+    },
+  };
+  renameKeys(migration);
+  keepDefaults(migration);
+  // Folders from earlier releases lack the link to the runbooks, and users run this command after
+  // each update.
+  linkRunbooks(options.directory, print);
+  const left = await solveProblems(migration);
+  const terminal = options.ask ? "" : ", or run this in a terminal to choose";
+  if (left > 0)
+    print(`\n${left} left: change ${left === 1 ? "that line" : "those lines"}${terminal}\n`);
+  if (said.length === 0) print("nothing to migrate; no changes made\n");
+  return left > 0 ? 1 : 0;
+}
