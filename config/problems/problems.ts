@@ -21,7 +21,7 @@ export interface Choice {
   readonly effect: string;
   readonly keys: readonly string[];
   /** `undefined` removes the key. */
-  readonly value: string | boolean | object | undefined;
+  readonly value: string | number | boolean | object | undefined;
 }
 
 /** Problems abort the run; warnings are only printed. */

@@ -11,7 +11,7 @@ import { linkRunbooks } from "../init/linkRunbooks";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { editStackFile, filesFor, stackValue } from "../lib/stackFile/edit";
 import { pathOf } from "../lib/stackFile/editText";
-import { projectName, readStackValues, stackLayers } from "../lib/stackFile/read";
+import { hasKeyring, projectName, readStackValues, stackLayers } from "../lib/stackFile/read";
 import { renameKeys } from "./renameKeys";
 
 interface Migration extends StackTarget {
@@ -19,7 +19,7 @@ interface Migration extends StackTarget {
   readonly ask?: ((question: string) => Promise<string>) | undefined;
 }
 
-const changeOf = (keys: readonly string[], value: Choice["value"] | number): string =>
+const changeOf = (keys: readonly string[], value: Choice["value"]): string =>
   value === undefined
     ? `no ${projectName}:${keys.join(".")}`
     : `${projectName}:${keys.join(".")}: ${stringify(value, { collectionStyle: "flow" }).trim()}`;
@@ -27,7 +27,7 @@ const changeOf = (keys: readonly string[], value: Choice["value"] | number): str
 function write(
   { stack, directory, print }: StackTarget,
   keys: readonly string[],
-  value: Choice["value"] | number,
+  value: Choice["value"],
   why = "",
 ): void {
   const path = pathOf(keys);
@@ -54,6 +54,26 @@ async function chosen(
 }
 
 /**
+ * The former defaults of which the files cannot tell whether the stack has had them. The first
+ * releases stored no keyring, and only Pulumi can open an environment.
+ */
+function doubtfulDefaults({ stack, directory }: StackTarget): Problem[] {
+  const file = readPulumiConfig(stack, directory);
+  const values = readStackValues(stack, directory);
+  if (file === undefined || Object.keys(values).length === 0) return [];
+  if (hasKeyring(stack, directory) && !namesEnvironment(file)) return [];
+  const other = namesEnvironment(file) ? "its environment sets this" : "this stack is new";
+  return formerDefaultsIn(values).map(({ path, was, is }) => ({
+    path,
+    message: `is not set, and its default has changed from ${was} to ${is}`,
+    choices: [
+      { effect: "keep the former default", keys: path.split("."), value: was },
+      { effect: other, keys: ["edition"], value: presentEdition },
+    ],
+  }));
+}
+
+/**
  * Shows each problem of the stack, and writes the owner's choice where there is one. The files are
  * read again after each answer, which may have solved other problems.
  *
@@ -67,6 +87,7 @@ async function solveProblems(migration: Migration): Promise<number> {
     const usesFile = draft && stackValue(stack, "kubeconfig", directory) === undefined;
     return [
       ...found,
+      ...doubtfulDefaults(migration),
       ...(usesFile ? kubeconfigFileProblems(draft) : []),
       ...(draft ? sharedExportProblems(draft, stack, directory) : []),
     ];
@@ -86,19 +107,11 @@ async function solveProblems(migration: Migration): Promise<number> {
 
 /** Writes down the former defaults that the stack relies on, and then its edition. */
 function keepDefaults(target: StackTarget): void {
-  const { stack, directory, print } = target;
+  const { stack, directory } = target;
   const values = readStackValues(stack, directory);
   // A power cut can leave the file empty, and its owner has to get it back as it was.
-  if (Object.keys(values).length === 0) return;
-  const found = formerDefaultsIn(values);
-  const file = readPulumiConfig(stack, directory);
-  // A value in the stack file would hide that of the environment, which only Pulumi can open.
-  if (file && namesEnvironment(file) && found.length > 0) {
-    for (const { path, was } of found)
-      print(`unless its environment sets ${path}, this stack has had ${was}: write that\n`);
-    return;
-  }
-  for (const { path, was, effect } of found)
+  if (Object.keys(values).length === 0 || doubtfulDefaults(target).length > 0) return;
+  for (const { path, was, effect } of formerDefaultsIn(values))
     write(target, path.split("."), was, `, which was the default; ${effect}`);
   if (values["edition"] === undefined) write(target, ["edition"], presentEdition);
 }
@@ -123,6 +136,8 @@ export async function migrate({ print, ...options }: Migration): Promise<number>
   // each update.
   linkRunbooks(options.directory, print);
   const left = await solveProblems(migration);
+  // An answer may have settled the last doubt about a default.
+  keepDefaults(migration);
   const terminal = options.ask ? "" : ", or run this in a terminal to choose";
   if (left > 0)
     print(`\n${left} left: change ${left === 1 ? "that line" : "those lines"}${terminal}\n`);

@@ -140,6 +140,10 @@ export function readStackConfig(stack: string, directory: string = projectDirect
   return draft;
 }
 
+/** `pulumi up` stores the keyring, so a stack that has one has been deployed. */
+export const hasKeyring = (stack: string, directory: string): boolean =>
+  `${projectName}:keyring` in readStackFile(stack, {}, directory).config;
+
 /**
  * For a command that must know before its first step that `pulumi up` will take the stack file.
  *
@@ -147,7 +151,7 @@ export function readStackConfig(stack: string, directory: string = projectDirect
  */
 export function requireDeployable(stack: string, directory: string): void {
   const values = readStackValues(stack, directory);
-  const hasKeys = () => `${projectName}:keyring` in readStackFile(stack, {}, directory).config;
+  const hasKeys = () => hasKeyring(stack, directory);
   const problems = [...parseConfig(values).problems, ...editionProblems(values, hasKeys)];
   if (problems.length > 0) throw refusal(stack, directory, problems);
 }

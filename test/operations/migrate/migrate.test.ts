@@ -115,12 +115,45 @@ describe("bramble migrate", () => {
       assert.deepEqual([again.text, again.said], [text, "nothing to migrate; no changes made\n"]);
     }));
 
-  it("does not hide the zone that an environment of Pulumi ESC may set", () => {
-    const file = `environment: [home]\n${deployed(noMedia)}`;
-    return withFiles({ "Pulumi.home.yaml": file }, async (directory) => {
-      const { text, said } = await migrated(directory);
-      assert.equal(text, file);
-      assert.match(said, /^unless its environment sets cluster\.timeZone, .* America\/Los_Angeles/);
+  for (const [name, file] of Object.entries({
+    "an environment of Pulumi ESC": `environment: [home]\n${deployed(noMedia)}`,
+    "no keyring": deployed(noMedia).replace(/ {2}bramble:keyring:\n.*\n/, ""),
+  }))
+    for (const [answer, zone] of [
+      ["1", "America/Los_Angeles"],
+      ["2", undefined],
+    ] as const)
+      it(`asks for the zone of a stack with ${name}, and takes answer ${answer}`, () =>
+        withFiles({ "Pulumi.home.yaml": file }, async (directory) => {
+          const unasked = await migrated(directory);
+          assert.deepEqual([unasked.code, unasked.text], [1, file]);
+          const { code, config } = await migrated(directory, [answer]);
+          assert.deepEqual([code, config.cluster.timeZone, config.edition], [0, zone, 2]);
+        }));
+
+  it("keeps the own zone of another stack that includes the same file", () => {
+    const include = "  bramble:include: [shared.yaml]\n";
+    const files = {
+      "shared.yaml": "media: { enabled: false, timeZone: Europe/Berlin }\n",
+      "Pulumi.home.yaml": deployed(include),
+      "Pulumi.cabin.yaml": deployed(`${include}  bramble:media: { timeZone: Europe/Helsinki }\n`),
+    };
+    return withFiles(files, async (directory) => {
+      assert.equal((await migrated(directory)).config.cluster.timeZone, "Europe/Berlin");
+      assert.equal(await migrate({ stack: "cabin", directory, print: () => undefined }), 0);
+      assert.equal(readStackConfig("cabin", directory).cluster.timeZone, "Europe/Helsinki");
+    });
+  });
+
+  it("names an old key in Pulumi.yaml, and changes nothing", () => {
+    const media = "bramble:media: { value: { enabled: false, timeZone: CET } }";
+    const files = {
+      "Pulumi.yaml": `name: bramble\nruntime: nodejs\nconfig:\n  ${media}\n`,
+      "Pulumi.home.yaml": deployed(),
+    };
+    return withFiles(files, async (directory) => {
+      await assert.rejects(migrated(directory), /: Pulumi\.yaml: bramble:media\.timeZone is call/);
+      assert.equal(readFileSync(stackFilePath("home", directory), "utf8"), deployed());
     });
   });
 
@@ -201,6 +234,7 @@ describe("bramble migrate", () => {
     withFiles({ kubeconfig: kubeconfig("key") }, async (directory) => {
       const cluster = { source: "existing", kubeconfigPath: join(directory, "kubeconfig") };
       const config = {
+        edition: 2,
         cluster,
         media: { enabled: false },
         platform: { metallb: { enabled: false } },

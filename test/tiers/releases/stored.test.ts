@@ -24,6 +24,14 @@ interface Step {
   readonly detailedDiff?: Readonly<Record<string, { readonly kind: string }>> | null;
 }
 
+/** The variables of an app's own container, by name. */
+function variablesIn(state?: object) {
+  const pod = valueAt(state, ["inputs", "spec", "template", "spec"]) as {
+    containers: { env?: { name: string }[] }[];
+  };
+  return Object.fromEntries((pod.containers[0]?.env ?? []).map((one) => [one.name, one]));
+}
+
 before(() => {
   // The stored stacks name the lab's addresses. Here the preview finds their cluster switched off.
   assert.deepEqual(Object.keys(networkInterfaces()), [], "run this with `npm run tier`");
@@ -52,7 +60,10 @@ for (const archive of readdirSync(storedReleases)) {
       const [{ directory }, mirror] = await Promise.all([buildStandin(), buildMirror()]);
       editStackFile("local", { "charts.mirror": mirror, "k3s.airGapDirectory": directory }, folder);
       refusal = await pulumi(stack, ["preview"]).catch(String);
-      assert.equal(await migrate({ stack: "local", directory: folder, print: () => undefined }), 0);
+      // A stack file without a keyring does not tell that it has been deployed, so the owner does.
+      const ask = () => Promise.resolve("1");
+      const print = () => undefined;
+      assert.equal(await migrate({ stack: "local", directory: folder, ask, print }), 0);
       ({ steps } = (await json("preview", "--show-sames")) as { steps: Step[] });
     });
 
@@ -97,7 +108,7 @@ for (const archive of readdirSync(storedReleases)) {
 
     // The release after 3d67fa1 gave each app the container that waits for its data.
     if (commit !== "3d67fa1") {
-      it("changes nothing in the pod of an app but the images that Bramble pins", () => {
+      it("changes nothing in the pod of an app but the images that Bramble pins, and the time zone", () => {
         const pinned = {
           // It has no volume, and so no container that waits for data.
           guestbook: /^$/,
@@ -105,13 +116,15 @@ for (const archive of readdirSync(storedReleases)) {
           radarr: /\.image$|app\.kubernetes\.io\/version/,
         };
         for (const [app, paths] of Object.entries(pinned)) {
-          const { op, detailedDiff } = stepOf(`:Deployment::${app}`);
+          const { op, detailedDiff, oldState, newState } = stepOf(`:Deployment::${app}`);
+          const zone = { name: "TZ", value: "America/Los_Angeles" };
+          assert.deepEqual(variablesIn(newState), { TZ: zone, ...variablesIn(oldState) }, app);
           assert.match(op, /^(same|update)$/, app);
           const changed = Object.keys(detailedDiff ?? {}).filter((path) =>
             path.startsWith("spec.template"),
           );
           assert.deepEqual(
-            changed.filter((path) => !paths.test(path)),
+            changed.filter((path) => !paths.test(path) && !path.includes(".containers[0].env")),
             [],
             `${app}: ${changed.join(", ")}`,
           );
