@@ -1,10 +1,10 @@
 import { posix } from "node:path";
-import { type ContainerConfig, variablesOf } from "./container";
+import { type ContainerConfig, secretVariables, variablesOf } from "./container";
 import { type Apps, containerPath, containersOf, type OwnAppConfig, portOf } from "./schema";
 import { folderOf, mountsOf, ownClaims } from "./volumes";
 import { kindOfImage, layoutsOf, type ServerKind } from "./databaseImages";
 import { databaseServers, processesOf } from "../../catalogue/databases";
-import { problem, type Problems } from "../problems/problems";
+import { problem, type Problem, type Problems } from "../problems/problems";
 
 const serverPath = String.raw`(\S*/)?(${processesOf(databaseServers)})`;
 const serverProgram = new RegExp(`^${serverPath}$`);
@@ -91,6 +91,24 @@ export function dumpsOf(app: string, row: OwnAppConfig) {
 export const allDumps = (apps: Apps) =>
   Object.entries(apps).flatMap(([app, row]) => dumpsOf(app, row));
 
+/** With a random password for root, only the user that the image has created can log in. */
+function hasNoLogin(container: ContainerConfig): boolean {
+  const names = Object.keys({
+    ...variablesOf(container.environment),
+    ...secretVariables(container),
+  });
+  const has = (end: string) =>
+    names.some((name) => new RegExp(`^(MARIADB|MYSQL)_(${end})(_FILE)?$`).test(name));
+  return has("RANDOM_ROOT_PASSWORD") && !has("USER|ROOT_PASSWORD");
+}
+
+/** A server gets its `dump` by default, so the owner may never have written that key. */
+const impossible = (path: string, message: string): Problem => ({
+  path,
+  message: `${message}. A database is backed up by its dump, unless you write \`dump: false\``,
+  choices: [{ effect: "back up its files instead", keys: path.split("."), value: false }],
+});
+
 /**
  * Reports each `dump` that Bramble could not make, or could not load again.
  *
@@ -133,11 +151,16 @@ export function* dumpProblems(
         `needs ${at} in a writable volume that is backed up: add { ${at}: { size: 5Gi } } to \`volumes\`, or write \`dump: false\``,
       );
     } else if (first !== undefined)
-      yield problem(path, `shares the volume ${claim} with ${first}: give each server its own`);
+      yield impossible(path, `shares the volume ${claim} with ${first}: give each server its own`);
     else if (row.replicas !== 1 || (row.schedule ?? row.canary) !== undefined)
-      yield problem(
+      yield impossible(
         path,
-        "is for one server that runs all the time: write `dump: false`, or remove `schedule`, `replicas` and `canary`",
+        "is for one server that runs all the time: remove `schedule`, `replicas` and `canary`",
+      );
+    else if (isPreset && hasNoLogin(container))
+      yield impossible(
+        path,
+        "cannot log in, because root's password is random: give the container that password, or its own user with a password",
       );
   }
 }

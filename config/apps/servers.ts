@@ -53,7 +53,9 @@ export function withDumps(given: Apps): Apps {
   for (const { container, kind, layouts } of serversIn(apps)) {
     const dataMount = layouts.map((one) => dataMountOf(container, one)).find(Boolean);
     const { size, backup } = container.volumes[dataMount ?? ""] ?? {};
-    if (size !== undefined && backup) container.dump ??= kind;
+    // A dump of TimescaleDB loads only with steps of its own.
+    const loads = !container.image.includes("timescale");
+    if (size !== undefined && backup && loads) container.dump ??= kind;
   }
   return apps;
 }

@@ -106,16 +106,14 @@ function dumpOf(source: Source, storage: Storage | undefined) {
   }
   if (source.command?.join().includes("--replSet"))
     note("command", "after a restore from its dump, run rs.initiate() again");
+  const option = /--(?:datadir|dbpath)[= ](\/\S+)/.exec([source.command].flat().join(" "))?.[1];
   const folder =
-    (kind === "postgres" ? environment["PGDATA"] : undefined) ?? databaseServers[kind].folder;
+    (kind === "postgres" ? environment["PGDATA"] : option) ?? databaseServers[kind].folder;
   const volume = Object.entries(storage?.volumes ?? {}).findLast(
     ([path]) => `${folder}/`.startsWith(`${path}/`) || /^\/var\/lib\/postgresql\/\d/.test(path),
   )?.[1];
-  const isUsual =
-    !/bitnami|linuxserver|timescale|--(datadir|dbpath)(?![= ]\/(data\/db|var\/lib\/mysql))/.test(
-      [source.image, source.command].flat().join(" "),
-    );
-  if (isUsual && volume?.size && !volume.subPath && volume.backup !== false) return kind;
+  const isUsual = !/bitnami|linuxserver|timescale/.test(image);
+  if (isUsual && volume?.size && volume.backup !== false) return kind;
   const page = manualPage("apps/storage.md#a-database-server-as-an-app");
   note("volumes", `has no \`dump\`, as its image or ${folder} is unusual: see ${page}`, "stops");
   return undefined;

@@ -118,6 +118,7 @@ describe("a database server as an app", () => {
       allDumps(configOf(...row).apps).map(({ dump }) => dump);
     assert.deepEqual(dumpOf("postgres:17.5", [data]), ["postgres"]);
     assert.deepEqual(dumpOf("mongo:8.0", ["/data/db"]), ["mongodb"]);
+    assert.deepEqual(dumpOf("timescale/timescaledb:2.17.2-pg16", [data]), []);
     const sidecar = { image: "mariadb:11.8", volumes: { "/var/lib/mysql": { size: "1Gi" } } };
     assert.deepEqual(dumpOf("acme/wiki:1", [], { sidecars: { sidecar } }), ["mariadb"]);
     for (const more of [
@@ -129,6 +130,18 @@ describe("a database server as an app", () => {
       assert.deepEqual(dumpOf("postgres:17.5", [data], more), [], JSON.stringify(more));
       assert.deepEqual(findings("postgres:17.5", [data], more).problems, []);
     }
+  });
+
+  it("names `dump: false` where the default dump cannot be made", () => {
+    const folder = "/var/lib/mysql";
+    const environment = { MYSQL_RANDOM_ROOT_PASSWORD: "1" };
+    for (const more of [{ environment }, { schedule: "0 3 * * *" }]) {
+      const [found, ...others] = serverProblems(configOf("mariadb:11.8", [folder], more));
+      assert.deepEqual([found?.choices?.[0]?.keys, others], [["apps", "db", "dump"], []]);
+      assert.deepEqual(findings("mariadb:11.8", [folder], { ...more, dump: false }).problems, []);
+    }
+    const withUser = { environment: { ...environment, MYSQL_USER: "wiki" } };
+    assert.deepEqual(findings("mariadb:11.8", [folder], withUser).problems, []);
   });
 
   it("passes in silence only if its data is in a volume that the image's own does not cover", async () => {

@@ -346,13 +346,16 @@ describe("an import that works without an edit", () => {
           },
           e: { image: "postgres:17", command: "copy-nightly", volumes: ["./e:/copies"] },
           f: { image: "bitnami/mongodb:8", volumes: ["./f:/bitnami"] },
+          g: { image: "mysql:8", command: "--datadir=/rows", volumes: ["./g:/rows"] },
         }),
       );
       assert.deepEqual(
         Object.values(apps).map(({ dump }) => dump),
-        ["mariadb", "mysql", "mongodb", "postgres", undefined, undefined],
+        ["mariadb", "mysql", "mongodb", "postgres", undefined, undefined, "mysql"],
       );
-      assert.match(blockers(printed), /f\.volumes: has no `dump`/);
+      assert.deepEqual(blockers(printed).match(/\w\.volumes: has no `dump`/g), [
+        "f.volumes: has no `dump`",
+      ]);
     });
 
     it("says that a folder's files are written once", async () => {
