@@ -36,7 +36,8 @@ export async function checkData(config: Config, api: Api): Promise<string[]> {
   const postgres = await comparePostgres(config, api);
   errors.push(...postgres.errors, ...(await refusedMoves(config, api)));
   errors.push(...(await refusedTaints(config, api)), ...(await refusedCharts(config, api)));
-  errors.push(...(await refusedEmptyStarts(config, api)));
+  // Another major version of PostgreSQL cannot open the former volume, which the advice would keep.
+  if (postgres.errors.length === 0) errors.push(...(await refusedEmptyStarts(config, api)));
   errors.push(...(await refusedPins(api, wantedClaims(workloads), gone)));
   warnings.push(...postgres.warnings, ...(await onFormerNfsServers(config, api)));
   for (const release of gone.length > 0 ? ownReleases(config) : [])

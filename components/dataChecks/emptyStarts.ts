@@ -32,7 +32,8 @@ const isOfApps = ({ metadata }: Stored) =>
 const canBeNamed = (claim: string) =>
   !claim.endsWith(filesFolder.slice(1)) && !/^media-(storage$|configs)/.test(claim);
 
-const repositoryOf = (image: string) => image.replace(/(:[^:/@]+)?(@.*)?$/, "");
+const repositoryOf = (image: string) =>
+  image.replaceAll(/^docker\.io\/(library\/)?|(:[^:/@]+)?(@.*)?$/g, "");
 
 /** The volumes and databases in which a running app has data. */
 function usedBy(app: Controller, { claims, databases }: Survey) {

@@ -301,7 +301,9 @@ export function* podProblems(config: Config, name: string, row: OwnAppConfig): P
   for (const mount of mountsOf(name, row)) {
     const check = mount.claim === undefined ? folderProblems : claimProblems;
     const found = [...check(config, row, mount)];
-    yield* found.length > 0 ? found : unsavedFolderProblems(mount, row);
+    yield* found;
+    if (found.length === 0 && row.enabled && config.ops.appBackups.enabled)
+      yield* unsavedFolderProblems(mount, row);
   }
   for (const [sidecar, container] of containersOf(row))
     yield* containerProblems(config, row, container, containerPath(name, sidecar, row));

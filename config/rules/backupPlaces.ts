@@ -57,7 +57,7 @@ function* sameServerProblems(config: Config): Problems {
   const hasHosts = config.cluster.source === "k3s";
   yield {
     path: keys.join("."),
-    message: `${target} would hold both ${first} and the backups, and lose them together: name another destination${hasHosts ? ", or remove this one to use the hosts" : ""}`,
+    message: `${target} would hold both ${first} and the backups, and lose them together: name another destination${hasHosts ? ", or remove this one to use the hosts" : ", or give that data a storage class on other disks"}`,
     ...(hasHosts && {
       choices: [
         {

@@ -35,6 +35,8 @@ describe("an edit after which an app would start empty", () => {
         "bramble:apps.store: store would start empty, and this run removes shop, which has the same image: add `formerly: shop` to keep the data, or remove shop in a run of its own",
       );
       assert.equal(await refused(stack, { store: shop("2", { formerly: "shop" }) }), "");
+      const image = `docker.io/${shop("2").image}`;
+      assert.match(await refused(stack, { store: shop("2", { image }) }), /`formerly: shop`/);
       const moved = { formerly: "shop", volumes: { "/srv": { size } } };
       assert.match(await refused(stack, { store: shop("2", moved) }), /add `name: shop-data`/);
       assert.equal((await stack.up({ apps: {} })).error, "");
