@@ -66,7 +66,7 @@ export function renameKeys({ stack, directory, print }: StackTarget, table = ren
   for (const { stack: other, to, value } of renamedValues(rows, directory)) {
     const had = before.find((one) => one.stack === other && one.to === to)?.value;
     if (isDeepStrictEqual(had, value)) continue;
-    editStackFile(other, { [to]: had }, directory);
+    editStackFile(other, { [to]: had } as StackEdits, directory);
     print(
       `${filesFor(other, [to], directory)}: now has ${projectName}:${to}, so that ${other} keeps its value\n`,
     );
