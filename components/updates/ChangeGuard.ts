@@ -101,7 +101,13 @@ export class ChangeGuard {
     const [{ type, resource, opts }, inputs] = [args, args.props as Inputs];
     const [{ updates, guarded }, key] = [this, ownerOf(inputs)];
     const part = isController(type) ? "pod" : inputs.kind === "Job" ? "before" : "config";
-    const step: Step = { key, part, resource, ready: () => readinessOf(opts)?.ready(resource) };
+    const step: Step = {
+      key,
+      part,
+      resource,
+      inputs,
+      ready: () => readinessOf(opts)?.ready(resource),
+    };
     guarded.order.steps.push(step);
     const before = () => updates.before(step);
     if (part !== "config")

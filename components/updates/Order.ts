@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { valueOf } from "../engine/outside";
-import { appNameIn, isCanary } from "./deployed";
+import { appNameIn, type Controller, isCanary } from "./deployed";
 import { type Group, orderOfGroups } from "./Group";
 import type { Member } from "./ProgramApps";
 
@@ -10,6 +10,9 @@ export interface Step {
   readonly key: string;
   readonly part: "config" | "before" | "pod";
   readonly resource: pulumi.Resource;
+  readonly inputs: Partial<Controller>;
+  /** Pulumi has begun to change the resource. */
+  isTaken?: boolean;
   /** Resolves when what depends on the resource may go on. */
   readonly ready: () => Promise<unknown> | undefined;
   /** What follows Pulumi's step, once that has begun. */

@@ -215,7 +215,8 @@ export class Update {
       this.moveTo(this.state === "preparing" ? "not begun" : "ending");
       this.isSettled = failed === undefined;
       if (saved.status === "rejected") return "";
-      if (saved.value === undefined) return failed ? this.withdraw() : "";
+      // Without a failure, `--target` has taken the files or secrets and left out the pod.
+      if (saved.value === undefined) return this.withdraw();
       try {
         await this.starts.settled();
         if (failed === undefined) return await this.succeed();
@@ -298,9 +299,11 @@ export class Update {
   }
 
   /** Gives the apps that Pulumi has not applied their earlier files and secrets again. */
-  private async revertConfig(): Promise<void> {
-    for (const { live, earlier } of this.changes.values())
-      if (!this.applied.has(live.metadata.name)) await revertTo(this.run, await earlier, live);
+  private async revertConfig(concerns: (name: string) => boolean = () => true): Promise<void> {
+    for (const { live, earlier } of this.changes.values()) {
+      const { name } = live.metadata;
+      if (!this.applied.has(name) && concerns(name)) await revertTo(this.run, await earlier, live);
+    }
   }
 
   /** Ends an update that has stopped nothing. The old version would load the new files at a restart. */
@@ -313,6 +316,8 @@ export class Update {
   }
 
   private async succeed(): Promise<string> {
+    // `--exclude` may have left out the pod of a new version.
+    await this.revertConfig((name) => this.group.member(name)?.change === "version");
     await this.stops.start();
     for (const [key, { secret }] of this.changes) {
       if (this.verdictOf(key) === "not begun") continue;

@@ -31,6 +31,7 @@ import type { Pulls } from "./Pulls";
 import { awaitRelease } from "./Stops";
 import { type Run, Update } from "./Update";
 import { differs } from "./version";
+import { requireWholeVersion } from "./wholeVersion";
 
 /** The update that an app or a canary has joined, and its controller as it was before. */
 interface Begun {
@@ -55,6 +56,7 @@ export class Updates {
   /** Runs before Pulumi changes a part of an app. */
   before(step: Step): Promise<void> {
     const refusal = `${appNameIn(step.key)} is not updated`;
+    step.isTaken = true;
     return this.counted(this.guarded.beforeChange(refusal, (cluster) => this.run(cluster, step)));
   }
 
@@ -62,6 +64,7 @@ export class Updates {
     const { isPreview } = this.guarded.outside;
     const found = await this.find(cluster, step);
     if (!found || !isUpdate(found, isPreview)) return;
+    if (isNewVersion(found)) await requireWholeVersion(cluster.api, this.guarded, found);
     const update = await this.joinOrPlan(cluster, found);
     await this.announce(update, found);
     if (isPreview) return;

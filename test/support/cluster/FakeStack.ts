@@ -83,6 +83,8 @@ export interface Trouble {
     readonly step: number | RegExp;
   };
   readonly fault?: Process["fault"];
+  /** The kinds that `--target` or `--exclude` leaves out of the run. */
+  readonly without?: readonly string[];
   /** pi-2 dies after so many seconds. */
   readonly hostDiesAfter?: number;
 }
@@ -175,7 +177,10 @@ export class FakeStack {
     programs.set(key, resources);
     if (!isPreview) this.publishNames(resources);
     const steps = resources.filter(({ inputs }) => inputs.kind !== "Service");
-    return this.during((process) => this.deploy(process, steps, isPreview), trouble);
+    return this.during(
+      (process) => this.deploy(process, steps, isPreview, trouble.without),
+      trouble,
+    );
   }
 
   /** Runs a command for an app. The stack file has what the command has written to it afterwards. */
@@ -332,6 +337,7 @@ export class FakeStack {
     own: Process,
     resources: readonly Resource[],
     isPreview: boolean,
+    without: readonly string[] = [],
   ): Promise<void> {
     const { cluster, state } = this;
     const past = { resources: [...state.values()], pending: [], isIncomplete: this.isIncomplete };
@@ -402,6 +408,7 @@ export class FakeStack {
         pluralOf(inputs.kind ?? ""),
       ];
       if (run.hasFailed) return;
+      if (ofApps.includes(one) && without.includes(inputs.kind ?? "")) return registered();
       if (specText(old) === specText(inputs) && !repair) return registered();
       const live = cluster.get(plural, inputs.metadata.namespace, inputs.metadata.name);
       const isReplaced =
@@ -466,7 +473,7 @@ export class FakeStack {
     );
     if (errors.length > 0) throw new Error([...new Set(errors)].join("\n"));
     await guard.finished();
-    if (isPreview) return;
+    if (isPreview || without.length > 0) return;
     for (const { inputs } of ofApps)
       if (inputs.kind === "Deployment") await rollouts.ready(workloadOf(inputs));
     const order = ({ inputs }: Resource) =>

@@ -22,7 +22,7 @@ const crashing = { command: ["node", "--eval", "process.exit(3)"] };
 const only = (verb: string, resource: string, ...flags: string[]) =>
   pulumi([verb, "--yes", "--target", `**:${resource}`, ...flags]);
 
-const upOnly = (app: string) => only("up", `Deployment::${app}`);
+const upOnly = (app: string) => only("up", `:${app}`, "--target", `**::${app}-before`);
 
 const versionOf = (app: string) =>
   kubectl(`get deployment -n apps ${app} --output 'jsonpath={..env[?(@.name=="VERSION")].value}'`);
@@ -81,6 +81,21 @@ describe("a run that leaves resources out", () => {
     assert.notEqual(file, untouched[3]);
     assert.match(await guestbookPage(), /counts visit/);
     await assertSettled();
+  });
+
+  it("deploys a version with its files and its `before`, or not at all", async () => {
+    const at = (version: string) => {
+      const more = { files: { "/etc/version": version }, before: ["node", "--version"] };
+      return { notes: server(version, more), other: server("1") };
+    };
+    await deploy(at("2"));
+    writeApps(at("2.1"));
+    await assert.rejects(only("up", "Deployment::notes"), /leaves out its ConfigMap and its Job/);
+    assert.equal(await versionOf("notes"), "2");
+    await upOnly("notes");
+    const parts = await kubectl("get -n apps configmap/notes job/notes-before --output yaml");
+    assert.deepEqual([await versionOf("notes"), parts.match(/: "2\.1"$/gm)?.length], ["2.1", 2]);
+    await deploy({ notes: server("2"), other: server("1") });
   });
 
   it("waits for its target", async () => {
