@@ -68,7 +68,13 @@ class Driver {
     // These steps never end, so only the update itself lets another app start.
     for (const { name } of members.filter(({ change }) => change !== "none")) {
       const ready = () => new Signal().given;
-      order.steps.push({ key: `apps/${name}`, part: "pod", resource: {} as never, ready });
+      order.steps.push({
+        key: `apps/${name}`,
+        part: "pod",
+        inputs: {},
+        resource: {} as never,
+        ready,
+      });
     }
     this.run = {
       ...this.process,

@@ -117,8 +117,9 @@ for (const archive of readdirSync(storedReleases)) {
         };
         for (const [app, paths] of Object.entries(pinned)) {
           const { op, detailedDiff, oldState, newState } = stepOf(`:Deployment::${app}`);
-          const zone = { name: "TZ", value: "America/Los_Angeles" };
-          assert.deepEqual(variablesIn(newState), { TZ: zone, ...variablesIn(oldState) }, app);
+          // The media apps have always had their zone, from a ConfigMap.
+          const zone = app !== "radarr" && { TZ: { name: "TZ", value: "America/Los_Angeles" } };
+          assert.deepEqual(variablesIn(newState), { ...zone, ...variablesIn(oldState) }, app);
           assert.match(op, /^(same|update)$/, app);
           const changed = Object.keys(detailedDiff ?? {}).filter((path) =>
             path.startsWith("spec.template"),
