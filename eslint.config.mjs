@@ -29,10 +29,12 @@ const noRoots = {
 const standalone = [
   "components/{media/wiring,backup/restorer}/**/*.ts",
   "components/cluster/{client,kinds,patience}.ts",
+  "components/shared/checksum.ts",
 ];
 
 const noPackages = {
-  regex: "^(?!node:|\\./[A-Za-z]+\\.ts$|\\.\\./\\.\\./cluster/(client|kinds|patience)\\.ts$)",
+  regex:
+    "^(?!node:|\\./[A-Za-z]+\\.ts$|\\.\\./\\.\\./(cluster/(client|kinds|patience)|shared/checksum)\\.ts$)",
   allowTypeImports: true,
   message:
     "These scripts run alone: Node's own modules, and files that ship with them, with `.ts`.",

@@ -2,8 +2,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { registerChangeGuard } from "../components/updates/registerChangeGuard";
 import { clientsOf } from "../components/backup/dataServers";
 import { namespacesBeforeDestroy, restorerNamespace } from "../components/workloads/backups";
-import { guardedStack, isData } from "../components/workloads/declaredApps";
-import { stackWorkloads } from "../components/workloads/workloads";
+import { guardedStack } from "../components/workloads/declaredApps";
+import { hasData } from "../config/derived";
 import type { Config } from "../config/schema";
 import type { Readiness } from "../components/cluster/rollout/Readiness";
 import { registerMoves } from "../components/volumeMoves/registerMoves";
@@ -31,8 +31,7 @@ export function guardChanges(config: Config) {
       const stack = pulumi
         .output(kubeconfig ?? "")
         .apply((text) => ({ kubeconfig: text, source, context, restorer, namespaces, clients }));
-      const hasData = stackWorkloads(config).some(({ backedUp }) => backedUp.some(isData));
-      guard.beforeDestroy(namespaces.length > 0 ? stack : undefined, hasData);
+      guard.beforeDestroy(namespaces.length > 0 ? stack : undefined, hasData(config));
     },
   };
 }

@@ -7,6 +7,7 @@ import { backupHeading, type Reading } from "../ops/statusPage";
 import {
   type BackupQueries,
   cronJobQueries,
+  namespaceQueries,
   snapshotQueries,
 } from "../platform/monitoring/alerts/backups";
 import { backupsByNamespace } from "../workloads/backups";
@@ -24,7 +25,7 @@ function firstOf(cases: readonly (readonly [query: string | undefined, text: str
 }
 
 function backup(what: string, queries: BackupQueries, limitHours: number): Reading {
-  const { succeededAt, exists, hasFailed } = queries;
+  const { succeededAt, exists, hasFailed, needsNone } = queries;
   const age = `(time() - ${succeededAt})`;
   // The clock of the host that noted the success may be ahead.
   const hours = (seconds: string) => `floor(clamp_min(${seconds}, 0) / 3600)`;
@@ -34,6 +35,7 @@ function backup(what: string, queries: BackupQueries, limitHours: number): Readi
     [hours(`${age} > ${String(limitHours * 3600)}`), "too old: $1 h"],
     [hours(age), "good, $1 h old"],
     [exists, "no backup yet"],
+    [needsNone, "good, no volume"],
   ]);
   return { name: `backup of ${what}`, group: backupHeading, query };
 }
@@ -50,11 +52,16 @@ function backups(config: Config): Reading[] {
   const ofCluster =
     snapshots === undefined ? [] : [backup("the cluster (etcd)", snapshotQueries, snapshots)];
   if (apps === undefined) return ofCluster;
-  const ofApps = backupsByNamespace(config).flatMap(({ settings: { namespace, backedUp } }) =>
-    backedUp.map((data) =>
-      backup(titleOf(data), cronJobQueries(namespace, backupJobName(data.name)), apps),
-    ),
-  );
+  const ofApps = backupsByNamespace(config).flatMap(({ settings }) => {
+    const { namespace, backedUp, charts = [] } = settings;
+    const names = charts.flatMap(({ name, volume }) => (volume ? name : [])).join(", ");
+    return [
+      ...backedUp.map((data) =>
+        backup(titleOf(data), cronJobQueries(namespace, backupJobName(data.name)), apps),
+      ),
+      ...(names ? [backup(`${names} (all volumes)`, namespaceQueries(namespace), apps)] : []),
+    ];
+  });
   return [...ofApps, ...ofCluster];
 }
 
@@ -81,7 +88,9 @@ export function backupNote(config: Config): string | undefined {
   // A relative path: an input must be the same on every machine, and the path of the installed
   // package is not.
   const warning = backupWarning(config, "docs/runbooks/backup.md");
-  const hasData = stackWorkloads(config).some(({ backedUp }) => backedUp.length > 0);
+  const hasData = stackWorkloads(config).some(
+    ({ backedUp, chart }) => backedUp.length > 0 || chart?.volume,
+  );
   const notes = [
     warning,
     hasData && !hasAppBackups(config) && "the apps' data is not backed up",

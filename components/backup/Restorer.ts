@@ -41,9 +41,10 @@ function restorerFiles(): Record<string, string> {
   const paths = [
     ...readdirSync(folder).map((file) => join(folder, file)),
     ...["client.ts", "kinds.ts", "patience.ts"].map((file) => join(__dirname, "../cluster", file)),
+    join(__dirname, "../shared/checksum.ts"),
   ];
   const sources = paths.map((path) => {
-    const text = readFileSync(path, "utf8").replaceAll('from "../../cluster/', 'from "./');
+    const text = readFileSync(path, "utf8").replaceAll(/from "\.\.\/\.\.\/\w+\//g, 'from "./');
     return [`/${name}/${basename(path)}`, text] as const;
   });
   return { ...Object.fromEntries(sources), [`/${name}/package.json`]: '{ "type": "module" }\n' };
@@ -135,7 +136,11 @@ export class Restorer extends ComponentResource {
         resources: ["jobs"],
         verbs: [...readVerbs, "create", "patch", "delete"],
       },
-      { apiGroups: ["batch"], resources: ["cronjobs"], verbs: [...readVerbs, "patch"] },
+      {
+        apiGroups: ["batch"],
+        resources: ["cronjobs"],
+        verbs: [...readVerbs, "create", "update", "patch", "delete"],
+      },
       {
         apiGroups: ["apps"],
         resources: ["deployments/scale", "statefulsets/scale"],

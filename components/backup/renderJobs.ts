@@ -14,6 +14,7 @@ import {
   resticStep,
 } from "./renderPod";
 import { labels, metadata } from "./renderShared";
+import { anyClaim, type ChartPattern, chartsAnnotation } from "./restorer/chartClaims.ts";
 import {
   actionLabel,
   appAnnotation,
@@ -49,13 +50,15 @@ interface JobParts<Pod> {
  * Whether the jobs of a volume wait until it exists; see restorer/newVolumes.ts. They need not if they
  * run beside its app, or if neither an app nor another volume has a say in its host.
  */
-const awaitsVolume = ({ users, companions }: BackedUpVolume): boolean =>
-  users === undefined && companions?.claims.length !== 0;
+const awaitsVolume = ({ claim, users, companions }: BackedUpVolume): boolean =>
+  claim !== anyClaim && users === undefined && companions?.claims.length !== 0;
 
 function cronJob<Pod extends core.v1.PodSpec>(settings: AppBackupSettings, parts: JobParts<Pod>) {
   const { name, description, annotations, schedule, pod, volume } = parts;
   // The restorer does not watch the jobs of the cluster's objects.
-  const isWatched = settings.backedUp.some((one) => "claim" in one || "image" in one);
+  const isWatched =
+    settings.charts !== undefined ||
+    settings.backedUp.some((one) => "claim" in one || "image" in one);
   const shared = metadata(settings, name, description);
   return {
     apiVersion: "batch/v1" as const,
@@ -158,6 +161,7 @@ function volumePod(settings: AppBackupSettings, volume: BackedUpVolume): core.v1
     IGNORED,
     LOADS_DUMP: volume.dump && "yes",
     UNUSED: volume.isUnused && "yes",
+    UNGATED: volume.isUngated && "yes",
   };
   const dump = volume.dump && dumpStep(volume, volume.dump);
   const GETS_SUBPATH = dump?.hasSubPath ? "yes" : undefined;
@@ -228,6 +232,15 @@ export function renderBackups(settings: AppBackupSettings) {
   });
 }
 
+/** What the restorer needs to make the jobs of the charts' claims. They start after all others. */
+function chartPatterns(settings: AppBackupSettings): ChartPattern[] | undefined {
+  return settings.charts?.map(({ name, except, volume }, index) => {
+    const startOffset = settings.startOffset + settings.backedUp.length + index;
+    const backedUp = volume ? [volume(anyClaim)] : [];
+    return { name, except, cronJob: renderBackups({ ...settings, startOffset, backedUp })[0] };
+  });
+}
+
 /**
  * The weekly check: it restores files of each volume, and loads each dump into a scratch database.
  * The check of the first namespace also prunes the shared repository, and reads back a tenth of it.
@@ -236,9 +249,11 @@ export function renderVerify(settings: AppBackupSettings) {
   const { backedUp, keep, startOffset, repository, rotation, disks } = settings;
   const database = backedUp.find((one) => "image" in one);
   const task = { ACTION: "verify", TAGS: backedUp.map(({ tag }) => tag).join(" ") };
+  const charts = chartPatterns(settings);
+  const TAG_PREFIX = charts && `releases.${settings.namespace}.`;
   const KEEP = startOffset === 0 ? `${keep.daily} ${keep.weekly} ${keep.monthly}` : undefined;
   const steps = [
-    resticStep(settings, { ...task, KIND: database ? "database" : "volume", KEEP }),
+    resticStep(settings, { ...task, KIND: database ? "database" : "volume", KEEP, TAG_PREFIX }),
     database ? databaseStep(database, task) : pythonStep("databases", ["check"]),
   ];
   const { minute, hour } = startOf(settings, backedUp.length + checkAfter);
@@ -249,6 +264,7 @@ export function renderVerify(settings: AppBackupSettings) {
       [destinationAnnotation]: checksum({
         all: JSON.stringify([repository, rotation, disks]),
       }).slice(0, 12),
+      ...(charts && { [chartsAnnotation]: JSON.stringify(charts) }),
     },
     schedule: `${minute} ${hour} * * 0`,
     pod: renderPod(settings, steps, [copiesVolume]),

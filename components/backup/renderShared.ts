@@ -37,7 +37,10 @@ export const passwdLine = (user: number, group: number): string =>
 /** The scripts, the ssh configuration, and the name of the stack, with which its backups are tagged. */
 export function renderConfigMap(settings: AppBackupSettings, stack: string) {
   const { repository, userId, groupId } = settings;
-  const volumes = settings.backedUp.filter((one) => "claim" in one);
+  const volumes = [
+    ...settings.backedUp.filter((one) => "claim" in one),
+    ...(settings.charts ?? []).flatMap(({ volume }) => volume?.("") ?? []),
+  ];
   const ssh = repository.ssh && {
     config: repository.ssh.config,
     known_hosts: repository.ssh.knownHosts,

@@ -18,6 +18,7 @@ export type JobOutcome = Outcome & { readonly isLost?: boolean };
 const verbs: Readonly<Record<string, string>> = {
   checkpoint: "backing up",
   safety: "backing up",
+  compare: "checking",
   restore: "restoring",
   empty: "emptying",
 };
@@ -35,7 +36,7 @@ function doingOf({ metadata: { name, labels, annotations }, spec }: NewJob): str
   if (verb === undefined || tag === undefined) return `waiting for job ${name}`;
   return isDatabaseTag(tag)
     ? `${verb} the database of ${tag.replace(/^\w+-/, "")}`
-    : `${verb} the volume ${tag.replace(/^[^.]*\./, "")}`;
+    : `${verb} the volume ${tag.replace(/^(releases\.)?[^.]*\./, "")}`;
 }
 
 /**

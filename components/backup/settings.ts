@@ -1,10 +1,9 @@
 import type { core } from "@pulumi/kubernetes/types/input";
 import type { Image } from "../../catalogue/images";
 import type { DatabaseServer } from "../../catalogue/services";
-import { checksum } from "../shared/checksum";
 import type { AppSpec, Texts } from "../app/spec";
 import type { Repository } from "./repository";
-import { verifyJobName } from "./restorer/jobs.ts";
+import { backupJobName, verifyJobName } from "./restorer/jobs.ts";
 import type { Companions } from "./restorer/newVolumes.ts";
 
 /** Data that has a backup job of its own, such as a volume or a database. */
@@ -67,6 +66,8 @@ export interface BackedUpVolume extends BackedUp {
    * Set if a database server runs on the volume. The backup then has a dump instead of its files.
    */
   readonly dump?: Dump;
+  /** Its pods have no await container, so its jobs tell whether it has lost its data. */
+  readonly isUngated?: true;
   /** All its apps are disabled, so no pod would ask the restorer for its data if that is lost. */
   readonly isUnused?: true;
   /**
@@ -83,6 +84,15 @@ export interface BackedUpDatabase extends BackedUp {
   readonly extensions: readonly string[];
 }
 
+/** One of the user's charts. Only the cluster knows its claims; see restorer/chartClaims.ts. */
+export interface BackedUpChart {
+  readonly name: string;
+  /** Unset if it has no backups. It is listed so that its claims go to no other chart. */
+  readonly volume: ((claim: string) => BackedUpVolume) | undefined;
+  /** Claims that get no job from the restorer: they are left out, or are in `backedUp`. */
+  readonly except: readonly string[];
+}
+
 /** All objects of the cluster. */
 type BackedUpObjects = BackedUp;
 
@@ -93,6 +103,8 @@ export const appsOf = ({ app, sharedWith = [] }: BackedUp): string[] => [app, ..
 export interface AppBackupSettings {
   /** What is backed up, in the order of the backups. */
   readonly backedUp: readonly (BackedUpVolume | BackedUpDatabase | BackedUpObjects)[];
+  /** The user's charts in the namespace, if one of them has backups. */
+  readonly charts?: readonly BackedUpChart[] | undefined;
   readonly namespace: string;
   /** When the first of these backups starts, in five-minute steps after `hour`. */
   readonly startOffset: number;
@@ -129,15 +141,7 @@ export const sharedName = "app-backups";
  */
 export const maintenanceJobName = verifyJobName;
 
-/** A Job's name may have 63 characters, and a CronJob adds the start time to its own name. */
-const longestName = 50;
-
-/** Name of the job that backs up a volume or a database. */
-export function backupJobName(dataName: string): string {
-  const name = `backup-${dataName}`;
-  if (name.length <= longestName) return name;
-  return `${name.slice(0, longestName - 9)}-${checksum({ name }).slice(0, 8)}`;
-}
+export { backupJobName };
 
 /** Name of the weekly job that loads the dump of a volume. */
 export const trialJobName = (volume: string): string =>

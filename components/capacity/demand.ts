@@ -234,13 +234,13 @@ function dataDemand(config: Config): Demand[] {
       : []),
     ...accounts.flatMap((account) => appDemand(account)),
     ...(backedUpNamespaces.length > 0 ? appDemand(restorerSpec(restorer)) : []),
-    ...backedUpNamespaces.map(({ namespace, backedUp }) => ({
+    ...backedUpNamespaces.map(({ namespace, backedUp, charts = [] }) => ({
       name: "backup",
       namespace,
       ...amountsOf([stepResources]),
       replicas: 0,
       // The restorer's Jobs, and one backup Job.
-      spare: Math.min(backedUp.length, mostJobs) + 1,
+      spare: Math.min(backedUp.length + charts.length, mostJobs) + 1,
       isRequired: false,
     })),
   ];

@@ -16,6 +16,7 @@ export interface Container {
 
 export interface PodSpec {
   readonly nodeName?: string;
+  readonly affinity?: object | undefined;
   readonly volumes?: readonly {
     readonly name: string;
     readonly persistentVolumeClaim?: { readonly claimName?: string };
@@ -57,6 +58,7 @@ export interface CronJob extends Stored {
 }
 
 export interface Claim extends Stored {
+  readonly spec?: { readonly volumeName?: string };
   readonly status?: { readonly phase?: string };
 }
 

@@ -1,9 +1,7 @@
 import type { Api } from "../cluster/api";
 import type { Config } from "../../config/schema";
 import { strandedBackups } from "../backup/observe";
-import { onGoneHosts } from "../helm/lostVolumes";
 import { outside } from "../engine/outside";
-import { ownReleases } from "../../config/sections/releases";
 import { checkNodes } from "../capacity/fit";
 import { refusedTaints } from "./newTaints";
 import { comparePostgres } from "./postgresMajors";
@@ -40,8 +38,6 @@ export async function checkData(config: Config, api: Api): Promise<string[]> {
   if (postgres.errors.length === 0) errors.push(...(await refusedEmptyStarts(config, api)));
   errors.push(...(await refusedPins(api, wantedClaims(workloads), gone)));
   warnings.push(...postgres.warnings, ...(await onFormerNfsServers(config, api)));
-  for (const release of gone.length > 0 ? ownReleases(config) : [])
-    if (release.backup) warnings.push(...(await onGoneHosts(api, release, gone)));
   if (config.cluster.source === "existing") {
     const unknown = (error: unknown) => [`whether the stack fits is unknown: ${String(error)}`];
     warnings.push(...(await checkNodes(config, api).catch(unknown)));

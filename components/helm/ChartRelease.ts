@@ -10,7 +10,7 @@ import { createNamespace } from "../namespace/createNamespace";
 import { inheritOptions } from "../shared/options";
 import { createGuard } from "../namespace/createGuard";
 import { ClusterProvider } from "../cluster/ClusterProvider";
-import { outside } from "../engine/outside";
+import { outside, withHook } from "../engine/outside";
 import { createRelease } from "./awaitRelease";
 import { chartReference } from "./chartReference";
 import { joinValues } from "./joinValues";
@@ -65,6 +65,8 @@ export interface ChartReleaseArgs extends Partial<ChartRow> {
   readonly backups?: Backups;
   /** Dependencies of the release alone. The namespace and the CRDs do not wait for them. */
   readonly needs?: readonly pulumi.Resource[] | undefined;
+  /** Runs as soon as Helm has installed or upgraded the release, before its pods are ready. */
+  readonly afterHelm?: pulumi.ResourceHook | undefined;
   /**
    * Seconds to wait for a Helm hook or a slow pod. Default: 900, because image pulls are slow on a
    * Pi.
@@ -197,7 +199,11 @@ export class ChartRelease extends pulumi.ComponentResource {
     this.release = createRelease(
       { ...inputs, timeout },
       {
-        ...after([...guarded, ...secrets, ...backups, ...definitions, ...(args.needs ?? [])]),
+        ...withHook(
+          after([...guarded, ...secrets, ...backups, ...definitions, ...(args.needs ?? [])]),
+          "after",
+          args.afterHelm,
+        ),
         provider,
         replaceOnChanges: (args.fixedValues ?? []).map((path) => `values.${path}`),
         deleteBeforeReplace: true,

@@ -16,8 +16,8 @@ import { renderPolicies } from "../namespace/renderGuard";
 import { inheritOptions } from "../shared/options";
 import { valueOf } from "../engine/outside";
 import { ChartRelease } from "./ChartRelease";
-import { checkRelease } from "./checkRelease";
-import { startedEmpty } from "./lostVolumes";
+import { checkRelease, removeRoutes } from "./checkRelease";
+import { guardVolumes } from "./lostVolumes";
 import { withValue } from "../../config/values/mergeValues";
 import { releaseRoutes } from "./renderOwnRelease";
 
@@ -105,9 +105,18 @@ export class OwnReleases extends pulumi.ComponentResource {
       (merged, [path, key]) => withValue(merged, stepsOf(path), secrets[key]),
       row.values,
     );
+    const readiness = readinessOf(this.options);
+    const removed: string[] = [];
+    const closeRoutes = async () => {
+      const rollouts = await readiness?.rollouts;
+      if (rollouts) removed.push(...(await removeRoutes(rollouts.api, row)));
+    };
+    const afterHelm = this.hasGate(namespace)
+      ? readiness?.outside.hook(`${name} has no route of its own`, closeRoutes)
+      : undefined;
     const { release } = new ChartRelease(
       name,
-      { chart, repository, version, values, namespace, mirror, createNamespace: false },
+      { chart, repository, version, values, namespace, mirror, createNamespace: false, afterHelm },
       this.after([...prepared, rebound, ...before]),
     );
     // Helm deletes a chart's claims with the release. When Pulumi replaces the release, that
@@ -123,12 +132,12 @@ export class OwnReleases extends pulumi.ComponentResource {
       for (const route of releaseRoutes(row))
         createRoute(route, ingress.settings, this.after([release]));
     }
-    readinessOf(this.options)?.add([release], async ({ api, warn }) => {
+    const guarded = row.backup && { name, namespace, release, restorer: this.args.restorer };
+    const restored = guarded ? [guardVolumes(guarded, readiness, this)] : [];
+    readiness?.add([release, ...restored], async ({ api }) => {
       // The release has no ID if `--target` has skipped its creation.
       if (!(await valueOf(release.id))) return;
-      for (const line of row.backup ? await startedEmpty(api, row, this.args.restorer) : [])
-        warn(line);
-      const problems = await checkRelease(api, row, this.hasGate(namespace));
+      const problems = await checkRelease(api, row, this.hasGate(namespace), removed);
       if (problems.length > 0) throw runError(problems.join("\n"));
     });
     this.installed.set(name, release);

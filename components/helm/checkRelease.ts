@@ -1,7 +1,9 @@
 import type { core } from "@pulumi/kubernetes/types/output";
 import type { OwnRelease } from "../../config/sections/releases";
+import { isOfBackups } from "../backup/restorer/jobs.ts";
 import type { Stored } from "../cluster/kinds.ts";
 import { type Api, list } from "../cluster/api";
+import { isOfRelease } from "../cluster/rollout/workloads";
 import type { Sparse } from "../shared/sparse";
 
 type Found = Stored & Sparse<Pick<core.v1.Service, "spec">>;
@@ -12,18 +14,41 @@ const routers = [
   ["IngressRouteTCP", "traefik.io/v1alpha1", "ingressroutetcps"],
 ] as const;
 
+/** The routes that a chart has made itself. No gate is in front of them. */
+async function routesOf(api: Api, { name, namespace }: OwnRelease) {
+  const all = routers.map(async ([kind, group, kinds]) => {
+    const path = `/apis/${group}/namespaces/${namespace}/${kinds}`;
+    return (await list<Stored>(api, path))
+      .filter((one) => isOfRelease(one, name))
+      .map(({ metadata }) => ({
+        title: `${kind} ${metadata.name}`,
+        path: `${path}/${metadata.name}`,
+      }));
+  });
+  return (await Promise.all(all)).flat();
+}
+
+/** Deletes a chart's own routes, and returns their kinds and names. */
+export async function removeRoutes(api: Api, release: OwnRelease): Promise<string[]> {
+  const routes = await routesOf(api, release);
+  for (const { path } of routes) await api(path, "DELETE");
+  return routes.map(({ title }) => title);
+}
+
 /**
  * Finds problems that only show once a chart is installed: a Service or claim that the stack file
  * names but the chart has not created, and a route of the chart that bypasses the gate.
  *
  * @param hasGate whether any release in the namespace is behind the gate.
+ * @param removed what {@link removeRoutes} has returned in this run.
  */
 export async function checkRelease(
   api: Api,
   release: OwnRelease,
   hasGate: boolean,
+  removed: readonly string[] = [],
 ): Promise<string[]> {
-  const { name, namespace, host, service, port, backup } = release;
+  const { name, namespace, host, service, port, backup, podSecurity } = release;
   const listInNamespace = (group: string, kinds: string) =>
     list<Found>(api, `${group}/namespaces/${namespace}/${kinds}`);
   const problems: string[] = [];
@@ -45,20 +70,22 @@ export async function checkRelease(
     requireAll("service", [`${service} with port ${port}`], ports);
   }
   if (backup !== undefined) {
-    const claims = await listInNamespace("/api/v1", "persistentvolumeclaims");
-    requireAll(
-      "backup.claims",
-      backup.claims,
-      claims.map(({ metadata }) => metadata.name),
-    );
-  }
-  for (const [kind, group, kinds] of hasGate ? routers : []) {
-    for (const { metadata } of await listInNamespace(`/apis/${group}`, kinds)) {
-      if (metadata.annotations?.["meta.helm.sh/release-name"] !== name) continue;
+    const all = await listInNamespace("/api/v1", "persistentvolumeclaims");
+    const claims = all.filter((one) => !isOfBackups(one)).map(({ metadata }) => metadata.name);
+    requireAll("backup.claims", backup.claims, claims);
+    requireAll("backup.except", backup.except, claims);
+    if (podSecurity === "restricted" && backup.user === 0 && claims.length > backup.except.length)
       problems.push(
-        `values: the chart's ${kind} ${metadata.name} leads past the login: turn it off, or set \`login: none\``,
+        "backup.user: 0 is not allowed under `restricted`: set the id of the user that owns the files",
       );
-    }
   }
+  const present = hasGate ? await routesOf(api, release) : [];
+  const advice = "turn it off, or set `login: none`";
+  problems.push(
+    ...removed.map(
+      (one) => `values: the chart's ${one} led past the login, and is deleted: ${advice}`,
+    ),
+    ...present.map(({ title }) => `values: the chart's ${title} leads past the login: ${advice}`),
+  );
   return problems.map((problem) => `bramble:releases.${name}.${problem}`);
 }

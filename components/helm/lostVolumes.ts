@@ -1,54 +1,58 @@
-import type { core } from "@pulumi/kubernetes/types/output";
-import { readLedger } from "../backup/observe";
-import { type Api, list } from "../cluster/api";
-import type { Sparse } from "../shared/sparse";
+import type * as pulumi from "@pulumi/pulumi";
+import type { Readiness } from "../cluster/rollout/Readiness";
+import { Rollouts } from "../cluster/rollout/Rollouts";
+import { valueOf } from "../engine/outside";
+import { Task } from "../engine/Task";
+import {
+  awaitClaimJobs,
+  claimsWithoutJob,
+  fingerprintOf,
+  readChart,
+  type ReleaseName,
+  restoreLost,
+  seenIn,
+} from "../updates/charts";
+import type { Cluster } from "../updates/deployed";
 
-// A user's chart has no await container, so the user has to restore its volumes.
-
-interface BackedUp {
-  readonly name: string;
-  readonly namespace: string;
-  readonly backup?: { readonly claims: readonly string[] } | undefined;
+interface Guarded extends ReleaseName {
+  readonly release: pulumi.CustomResource;
+  /** Namespace of the restorer. */
+  readonly restorer: string;
 }
 
-/** Warnings for the backed-up volumes of a release that this run replaces with empty ones. */
-export async function onGoneHosts(
-  api: Api,
-  { name, namespace, backup }: BackedUp,
-  gone: readonly string[],
-): Promise<string[]> {
-  const volumes = await list<Sparse<core.v1.PersistentVolume>>(api, "/api/v1/persistentvolumes");
-  return volumes.flatMap(({ spec: { claimRef, nodeAffinity } = {}, status }) => {
-    const claim = backup?.claims.find((candidate) => candidate === claimRef?.name);
-    if (!claim || claimRef?.namespace !== namespace || status?.phase !== "Bound") return [];
-    const host = gone.find((candidate) =>
-      JSON.stringify(nodeAffinity ?? {}).includes(`["${candidate}"]`),
-    );
-    return host === undefined
-      ? []
-      : `${name} starts empty: its volume ${claim} is on ${host}, which is gone. After pulumi up, and before the next backup: bramble apps restore ${name}`;
-  });
-}
-
-/** Warnings for the volumes of a release that were created after their last backup. */
-export async function startedEmpty(
-  api: Api,
-  { name, namespace, backup }: BackedUp,
-  restorer: string,
-): Promise<string[]> {
-  const path = `/api/v1/namespaces/${namespace}/persistentvolumeclaims`;
-  const claims = await list<Sparse<core.v1.PersistentVolumeClaim>>(api, path);
-  const ledger = await readLedger(api, restorer);
-  return (backup?.claims ?? []).flatMap((claim) => {
-    const { metadata, spec } = claims.find((candidate) => candidate.metadata?.name === claim) ?? {};
-    const tag = `releases.${namespace}.${claim}`;
-    const [saved = "", emptied = ""] = [ledger?.[`saved.${tag}`], ledger?.[`emptied.${tag}`]];
-    // A volume that was kept or found has the UID of an earlier claim in its name.
-    const isNew =
-      spec?.volumeName === `pvc-${metadata?.uid ?? ""}` &&
-      Date.parse(metadata?.creationTimestamp ?? "") > Date.parse(saved);
-    return isNew && saved > emptied
-      ? `${name} has started empty: its volume ${claim} is newer than its backup of ${saved}. Unless you have done so: bramble apps restore ${name}`
-      : [];
-  });
+/**
+ * Adds the task that gives a chart its lost data back. It is due when a pod with a volume has started
+ * since the last run. A preview leaves it out: a mere power cut would show as a change.
+ */
+export function guardVolumes(
+  { name, namespace, release, restorer }: Guarded,
+  readiness: Readiness | undefined,
+  parent: pulumi.Resource,
+): pulumi.Resource {
+  const installed = async (): Promise<Cluster | undefined> => {
+    const [rollouts, id] = [await readiness?.rollouts, await valueOf(release.id)];
+    await valueOf(release.urn);
+    // The release has no ID if `--target` has skipped its creation.
+    if (!rollouts || !id || readiness?.outside.isPreview) return undefined;
+    const { api, tell, clock } = rollouts;
+    return { api, tell, clock, restorer };
+  };
+  const isDue = async (compared: string | undefined) => {
+    const cluster = await installed();
+    const seen = cluster && (await seenIn(cluster, namespace));
+    return !!seen && (fingerprintOf(seen) !== compared || claimsWithoutJob(seen).length > 0);
+  };
+  const run = async () => {
+    const cluster = await installed();
+    if (!cluster || !readiness) return undefined;
+    // A new claim has no volume before its pod has a host. A chart may also crash for lack of its
+    // data, so a failure is left to the last check of the run.
+    const rollouts = new Rollouts(cluster.api, cluster.tell, cluster.clock);
+    if (!readiness.isSkipped) await rollouts.releaseReady(namespace, name).catch(String);
+    await awaitClaimJobs(cluster, { name, namespace });
+    const chart = await readChart(cluster, { name, namespace });
+    const isKnown = await restoreLost(cluster, chart, readiness.outside.warn);
+    return isKnown ? fingerprintOf(await seenIn(cluster, namespace)) : "unknown";
+  };
+  return new Task(`${name}-volumes`, { isDue, run }, { parent });
 }

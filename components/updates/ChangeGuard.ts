@@ -5,10 +5,12 @@ import { readinessOf } from "../cluster/ClusterProvider";
 import type { Rollouts } from "../cluster/rollout/Rollouts";
 import type { Watch } from "../cluster/waiting";
 import { withHook } from "../engine/outside";
+import { releaseType } from "../engine/past";
+import { ChartChanges } from "./ChartChanges";
 import { type Controller, controllerPath, keyOf, podTemplate } from "./deployed";
 import { GuardedRun, type GuardedStack } from "./GuardedRun";
 import type { Step } from "./Order";
-import { isController, lacksFiles, ownerOf, type ProgramApps } from "./ProgramApps";
+import { hasStorage, isController, lacksFiles, ownerOf, type ProgramApps } from "./ProgramApps";
 import { clientImage, Pulls } from "./Pulls";
 import { Removals } from "./Removals";
 import { Updates } from "./Updates";
@@ -26,8 +28,8 @@ function isDumpJob(inputs: Inputs): boolean {
 }
 
 /**
- * Hooks into Pulumi's steps on apps, database servers and backup jobs, and hands each step to
- * {@link Updates}, {@link Removals} or {@link Pulls}.
+ * Hooks into Pulumi's steps on apps, charts, database servers and backup jobs, and hands each step to
+ * {@link Updates}, {@link Removals}, {@link ChartChanges} or {@link Pulls}.
  */
 export class ChangeGuard {
   readonly apps: ProgramApps;
@@ -35,6 +37,7 @@ export class ChangeGuard {
   private readonly pulls = new Pulls();
   private readonly updates: Updates;
   private readonly removals: Removals;
+  private readonly charts: ChartChanges;
   /** A cluster without apps has no data to lose. */
   private readonly isNew: boolean;
 
@@ -43,6 +46,7 @@ export class ChangeGuard {
     this.apps = this.guarded.apps;
     this.updates = new Updates(this.guarded, this.pulls);
     this.removals = new Removals(this.guarded);
+    this.charts = new ChartChanges(this.guarded);
     this.isNew = outside.past?.resources.some(({ type }) => isController(type)) === false;
   }
 
@@ -57,8 +61,17 @@ export class ChangeGuard {
     this.guarded.connect(watch, rollouts);
   }
 
-  beforeRemoval(): Promise<void> {
-    return this.removals.run();
+  /** The names of the apps and charts that leave the stack in this run, and may have data. */
+  removedNames(): string[] {
+    const apps = this.apps.removed().filter(hasStorage);
+    return [...apps.map(({ metadata }) => metadata), ...this.charts.removed()].map(
+      ({ name }) => name,
+    );
+  }
+
+  async beforeRemoval(): Promise<void> {
+    await this.removals.run();
+    await this.charts.beforeRemoval();
   }
 
   /** Resolves when Pulumi is done with all apps, and may go on with its deletions. */
@@ -77,6 +90,7 @@ export class ChangeGuard {
   readonly transformation: pulumi.ResourceTransformation = (args) => {
     const { type, resource, props, opts } = args;
     const { stack, order, outside } = this.guarded;
+    if (type === releaseType) return this.hookedRelease(args);
     const inputs = props as Inputs;
     const { kind = "", metadata: { name, namespace = "" } = {} } = inputs;
     if (typeof name !== "string" || !stack.namespaces.includes(namespace)) return undefined;
@@ -96,6 +110,20 @@ export class ChangeGuard {
     if (!this.apps.isOfApp(inputs) || (isController(type) && !inputs.spec)) return undefined;
     return this.hookedPartOfApp(args);
   };
+
+  private hookedRelease({ props, opts }: pulumi.ResourceTransformationArgs) {
+    const { stack, outside } = this.guarded;
+    const { name, namespace }: Readonly<Record<string, unknown>> = props;
+    if (typeof name !== "string" || typeof namespace !== "string") return undefined;
+    this.charts.add({ name, namespace });
+    if (!stack.namespaces.includes(namespace)) return undefined;
+    const hook = outside.hook(
+      `prepare Release ${namespace}/${name}`,
+      (step) => this.charts.beforeUpgrade({ name, namespace }, step),
+      { onDryRun: true },
+    );
+    return { props, opts: withHook(opts, "before", hook) };
+  }
 
   private hookedPartOfApp(args: pulumi.ResourceTransformationArgs) {
     const [{ type, resource, opts }, inputs] = [args, args.props as Inputs];

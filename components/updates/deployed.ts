@@ -6,7 +6,7 @@ import { type Api, list } from "../cluster/api";
 import { hostsOf } from "../cluster/nodes";
 import { hasLabels } from "../cluster/objects";
 import { waitUntil, type Watch } from "../cluster/waiting";
-import { tagOf, templateOf } from "../backup/restorer/jobs.ts";
+import { appAnnotation, tagOf, templateOf } from "../backup/restorer/jobs.ts";
 import {
   closedGates as awaitingContainers,
   databaseTag,
@@ -277,7 +277,12 @@ export async function readDeployed(
     .map((one): DeclaredApp => ({ ...one, ...unrelated, tags: [], reads: [] }));
   const apps = [...declared, ...undeclared].map((app) => {
     const own = controllers.filter((one) => isControllerOf(app, one));
-    const isUsed = (one: Data) => app.tags.includes(one.tag) || own.some((by) => isUsedBy(by, one));
+    const isOfChart = ({ cronJob: { metadata } }: Data) =>
+      metadata.namespace === app.namespace && metadata.annotations?.[appAnnotation] === app.name;
+    const isUsed = (one: Data) =>
+      app.tags.includes(one.tag) ||
+      (app.isRelease === true && isOfChart(one)) ||
+      own.some((by) => isUsedBy(by, one));
     const isWritten = (tag: string) =>
       data.some((one) => one.tag === tag && own.some((by) => isUsedBy(by, one)));
     const reads = app.reads.filter((tag) => !isWritten(tag));

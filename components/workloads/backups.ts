@@ -81,9 +81,12 @@ export function backupsByNamespace(
   // Releases may share a namespace.
   const prefixes = new Map(workloads.map(({ namespace, prefix }) => [namespace, prefix]));
   return [...prefixes].flatMap(([namespace, prefix]) => {
-    const backedUp = workloads.flatMap((one) => (one.namespace === namespace ? one.backedUp : []));
-    if (backedUp.length === 0) return [];
-    const settings = { ...shared, namespace, backedUp, startOffset };
+    const own = workloads.filter((one) => one.namespace === namespace);
+    const backedUp = own.flatMap((one) => one.backedUp);
+    const all = own.flatMap(({ chart }) => chart ?? []);
+    const charts = all.some(({ volume }) => volume) ? all : undefined;
+    if (backedUp.length === 0 && charts === undefined) return [];
+    const settings = { ...shared, namespace, backedUp, charts, startOffset };
     // Leave an hour between namespaces, so that one weekly check ends before the next starts.
     startOffset += backedUp.length + 12;
     return { prefix, settings };

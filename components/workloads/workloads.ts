@@ -16,6 +16,7 @@ import type { Companions } from "../backup/restorer/newVolumes.ts";
 import { databaseTag } from "../backup/restorer/objects.ts";
 import type {
   AppBackupSettings,
+  BackedUpChart,
   BackedUpDatabase,
   BackedUpVolume,
   WantedClaim,
@@ -69,6 +70,8 @@ export interface Workload {
   readonly claims: readonly WantedClaim[];
   /** Its volumes and databases that are backed up, if the stack has backups. */
   readonly backedUp: AppBackupSettings["backedUp"];
+  /** Set for one of the user's charts. */
+  readonly chart?: BackedUpChart;
   /** Prefix for the names of the resources that back it up. */
   readonly prefix: string;
 }
@@ -249,7 +252,11 @@ function ownWorkload(config: Config): Workload {
 
 function releaseWorkload(release: OwnRelease): Workload {
   const { name: app, namespace, backup } = release;
-  const { claims = [], user = 0, schedule } = backup ?? {};
+  const { claims = [], except = [], user = 0, schedule } = backup ?? {};
+  const volume = (claim: string): BackedUpVolume => {
+    const tag = `releases.${namespace}.${claim}`;
+    return { app, name: claim, tag, claim, schedule, user, fsGroup: user, isUngated: true };
+  };
   return {
     namespace,
     prefix: `releases.${namespace}.`,
@@ -257,10 +264,8 @@ function releaseWorkload(release: OwnRelease): Workload {
     routes: releaseRoutes(release),
     // Only the chart knows the names and sizes of its claims. This entry just names the namespace.
     claims: [{ namespace, name: "", size: "", path: "" }],
-    backedUp: claims.map((claim) => {
-      const tag = `releases.${namespace}.${claim}`;
-      return { app, name: claim, tag, claim, schedule, user, fsGroup: user };
-    }),
+    backedUp: claims.map(volume),
+    chart: { name: app, volume: backup && volume, except: [...claims, ...except] },
   };
 }
 

@@ -2,7 +2,7 @@ import { closest, distance } from "fastest-levenshtein";
 import { z } from "zod";
 import { manualPage } from "./manual";
 import { hasOddEnds, oddCharacterIn, visible } from "./oddCharacters";
-import { childOf, fieldsOf, hasKeys, isBlank, keysOf, type Schema } from "./schemaTree";
+import { childOf, fieldsOf, hasKeys, isBlank, keysOf, type Schema, settingsOf } from "./schemaTree";
 import { fixOfKey, resembledKey } from "./unknownKeys";
 import { describeValue } from "./wrongValues";
 
@@ -157,7 +157,7 @@ export function problemsOf(
       if (parts) return parts.flatMap((one) => describe({ ...one, path: [...path, ...one.path] }));
     }
     if (issue.code === "unrecognized_keys") {
-      const map = optionOf(schema, value);
+      const map = settingsOf(optionOf(schema, value));
       const blankKeys = keysOf(map).filter((key) => isBlank(valueAt(value, [key])));
       const location = {
         schemas: [...schemas.slice(0, -1), map],

@@ -12,6 +12,12 @@ export function unwrapped(schema: Schema): Schema {
   return isWrapper ? unwrapped(schema.unwrap()) : schema;
 }
 
+/** The map of a schema that takes either that map or `false`. Any other schema stays as it is. */
+export function settingsOf(schema: Schema): Schema {
+  const [off, map] = schema instanceof z.ZodUnion ? schema.options : [];
+  return off instanceof z.ZodLiteral && map instanceof z.ZodObject ? map : schema;
+}
+
 /** The keys of a map with fixed keys; none for any other schema. */
 export const fieldsOf = (schema: Schema): Map<PropertyKey, Schema> =>
   new Map(schema instanceof z.ZodObject ? Object.entries<Schema>(schema.shape) : []);
@@ -49,7 +55,7 @@ function emptyIsDefault(field: Schema): boolean {
 
 /**
  * Removes keys that have nothing below them, such as `environment:` without variables. A key stays
- * if its presence alone means something, as with a release's `backup:`.
+ * if its presence alone means something.
  */
 export function withoutEmptySections(schema: Schema, value: unknown): unknown {
   if (schema instanceof z.ZodArray && Array.isArray(value))

@@ -7,6 +7,7 @@ import { manualPage } from "../problems/manual";
 import type { Problems } from "../problems/problems";
 import type { Config } from "../schema";
 import { destinationKinds } from "../sections/destination";
+import { ownReleases } from "../sections/releases";
 import { nfsExportOf } from "../sections/storage";
 
 const nfsClass = "nfs-client";
@@ -20,6 +21,22 @@ function* missingPlaceProblems(config: Config): Problems {
   const onHosts = isIgnored
     ? "shorten ops.appBackups.ignoredPlaces, "
     : "give a host its hostKey, ";
+  // A chart may have no volume at all, which only its owner knows before it is installed.
+  if (!hasData({ ...config, releases: {} })) {
+    for (const { name } of ownReleases(config).filter(({ backup }) => backup))
+      yield {
+        path: `releases.${name}`,
+        message: `its volumes have no place for their backups: name ops.appBackups.nfs, .s3 or .ssh, or add \`backup: false\` if it has none`,
+        choices: [
+          {
+            effect: "back up no volume of this chart",
+            keys: ["releases", name, "backup"],
+            value: false,
+          },
+        ],
+      };
+    return;
+  }
   yield {
     path: "ops.appBackups",
     message: `the apps' data has no place for its backups: ${cluster.source === "k3s" ? onHosts : ""}name ops.appBackups.nfs, .s3 or .ssh, or set enabled: false; see ${manualPage("runbooks/backup.md#where-backups-go")}`,

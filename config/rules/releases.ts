@@ -136,12 +136,14 @@ function* releaseProblems(config: Config, release: OwnRelease): Problems {
       `${path}.secrets`,
       `${at} does not fit the maps and lists of the other values: correct the path`,
     );
-  if (backup?.user === 0 && podSecurity === "restricted")
+  if (backup?.user === 0 && backup.claims.length > 0 && podSecurity === "restricted")
     yield problem(
       `${path}.backup.user`,
       "0 is not allowed under `restricted`: set the id of the user that owns the files",
     );
   for (const claim of new Set(backup?.claims)) {
+    if (neighbours.some((one) => one.backup?.except.includes(claim)))
+      yield problem(`${path}.backup.claims`, `${claim} is in \`except\` too: remove one`);
     if (claims.indexOf(claim) !== claims.lastIndexOf(claim))
       yield problem(
         `${path}.backup.claims`,

@@ -27,6 +27,18 @@ export function stepsOf(path: string): (string | number)[] {
   );
 }
 
+const backup = z.strictObject({
+  except: z.array(dnsLabel).default([]).describe("Claims that get no backup, such as a cache."),
+  claims: z
+    .array(dnsLabel)
+    .default([])
+    .describe("Claims that it must have. Bramble finds them by itself, but only in the cluster."),
+  user: atLeast(0)
+    .default(0)
+    .describe("User id that reads the files. Name their owner on NFS, and under `restricted`."),
+  schedule: backupSchedule,
+});
+
 const release = z.strictObject({
   chart: checkedString(
     (text) => /^[A-Za-z0-9][\w.-]*$/.test(text),
@@ -65,18 +77,13 @@ const release = z.strictObject({
     ),
   ...accessKeys,
   backup: z
-    .strictObject({
-      claims: z
-        .array(dnsLabel)
-        .min(1, complaint("names no claim: list one, or remove `backup`"))
-        .describe("Names of the chart's PersistentVolumeClaims."),
-      user: atLeast(0)
-        .default(0)
-        .describe("User id that reads the files. Name their owner on NFS, and under `restricted`."),
-      schedule: backupSchedule,
-    })
-    .optional()
-    .describe("Back up its volumes."),
+    .union(
+      [z.literal(false), backup],
+      complaint("is neither false nor a map of settings: write false, or remove it"),
+    )
+    .meta({ expected: "a map, or false" })
+    .prefault({})
+    .describe("All its volumes are backed up. `false`: none is."),
 });
 
 /** The user's own Helm releases, by name: `bramble:releases`. */
@@ -90,6 +97,7 @@ export function ownReleases(config: { readonly releases: z.output<typeof release
     ...row,
     name,
     namespace: row.namespace ?? name,
+    backup: row.backup || undefined,
     // Charts made by `helm create` name their Service this way.
     service: row.service ?? (name.includes(row.chart) ? name : `${name}-${row.chart}`),
     isGated: row.host !== undefined && row.login === "gate",

@@ -19,7 +19,8 @@ import { freshName, runNow } from "../lib/kubectl/jobs";
 import { recordRun } from "../lib/records/records";
 import { readStackConfig } from "../lib/stackFile/read";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
-import { deployedIn, type ReachedCluster } from "./whileStopped";
+import { withChartClaims } from "./chartClaims";
+import { clusterOf, deployedIn, type ReachedCluster } from "./whileStopped";
 import { dataNamespaces } from "../../components/workloads/backups";
 import { guardedStack } from "../../components/workloads/declaredApps";
 import { messageOf } from "../lib/messageOf";
@@ -58,10 +59,11 @@ export function backedUpOf(config: Config, app: string | undefined): BackedUp[] 
   const apps = guardedStack(config).declared.filter(({ tags }) => tags.length > 0);
   const tags = apps.flatMap((one) => (app === undefined || one.name === app ? one.tags : []));
   const found = all.filter(({ item }) => tags.includes(item.tag));
-  if (found.length > 0) return found;
+  // The only data of the stack may be that of a chart which has no claim.
+  if (found.length > 0 || app === undefined) return found;
   const names = apps.filter((one) => all.some(({ item }) => one.tags.includes(item.tag)));
   throw new Error(
-    `${app ?? ""} is not an app with backups: choose one of ${names.map(({ name }) => name).join(", ")}`,
+    `${app} is not an app with backups${names.length > 0 ? `: choose one of ${names.map(({ name }) => name).join(", ")}` : ""}`,
   );
 }
 
@@ -159,10 +161,14 @@ export function withApps(
   { stack, directory, print }: StackTarget,
   work: (context: AppDataContext) => Promise<number>,
 ): Promise<number> {
-  const config = readStackConfig(stack, directory);
-  return withKubectl(stack, config, directory, (kubectl) =>
-    work({ stack, config, kubectl, print, directory }),
-  );
+  const written = readStackConfig(stack, directory);
+  return withKubectl(stack, written, directory, async (kubectl) => {
+    const config = await withChartClaims(
+      written,
+      clusterOf({ config: written, kubectl, print }).api,
+    );
+    return work({ stack, config, kubectl, print, directory });
+  });
 }
 
 /**

@@ -222,6 +222,7 @@ export async function restoreAppData(options: RestoreAppOptions): Promise<number
   const items = (subset: ChosenBackups) =>
     known.filter(({ item }) => [...subset.keys()].some(({ tag }) => tag === item.tag));
   const names = (subset: readonly BackedUp["item"][]) => subset.map(({ name }) => name).join(", ");
+  if (wanted.length === 0 && filled) return 0;
   if (chosenBackups.size === 0 && !filled?.size)
     throw new Error(`${snapshot} is no backup of ${names(wanted)}; no changes made`);
   const groups = groupsOf(named, apps).filter((group) =>

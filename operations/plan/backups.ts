@@ -33,9 +33,13 @@ export function backupsIn(config: Config): Backups {
   const { keep, ignoredPlaces } = config.ops.appBackups;
   const placesOf = (destination: DestinationConfig | undefined) =>
     destination ? [nameOf(destinationOf(destination))] : keepers(config).map(({ name }) => name);
-  const data = backupsByNamespace(config).flatMap(({ settings: { namespace, backedUp } }) =>
-    backedUp.map(({ name }) => `${namespace}/${name}`),
-  );
+  const data = backupsByNamespace(config).flatMap(({ settings }) => {
+    const { namespace, backedUp, charts = [] } = settings;
+    return [
+      ...backedUp.map(({ name }) => `${namespace}/${name}`),
+      ...charts.flatMap(({ name, volume }) => (volume ? `the claims of ${name}` : [])),
+    ];
+  });
   return {
     cluster: config.cluster.name,
     apps: {

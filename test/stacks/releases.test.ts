@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as fc from "fast-check";
 import { parse } from "yaml";
-import { checkRelease } from "../../components/helm/checkRelease";
+import { checkRelease, removeRoutes } from "../../components/helm/checkRelease";
 import { withValue } from "../../config/values/mergeValues";
 import { parseConfig } from "../../config/read/parse";
 import { problemLine, valueAt } from "../../config/problems/problems";
@@ -172,5 +172,24 @@ describe("bramble:releases", () => {
       "bramble:releases.wiki.backup.claims: wiki-data is not in the namespace wiki: there is none: see the chart's values",
       "bramble:releases.wiki.values: the chart's Ingress own leads past the login: turn it off, or set `login: none`",
     ]);
+  });
+
+  it("deletes the chart's own way past the gate, and no other route", async () => {
+    let items = [{ metadata: { name: "wiki" } }, { metadata: { name: "own", annotations } }];
+    const ingresses = "/apis/networking.k8s.io/v1/namespaces/wiki/ingresses";
+    const api = (path: string, method = "GET") => {
+      if (method === "DELETE")
+        items = items.filter(({ metadata }) => path !== `${ingresses}/${metadata.name}`);
+      return Promise.resolve(JSON.stringify(path === ingresses ? { items } : {}));
+    };
+    const removed = await removeRoutes(api, wiki());
+    assert.deepEqual(
+      items.map((one) => one.metadata.name),
+      ["wiki"],
+    );
+    assert.equal(
+      (await checkRelease(api, wiki(), true, removed)).at(-1),
+      "bramble:releases.wiki.values: the chart's Ingress own led past the login, and is deleted: turn it off, or set `login: none`",
+    );
   });
 });

@@ -175,7 +175,7 @@ export const slots: readonly Slot[] = [
   of("laptop")("laptop", 45, "laptop"),
   of("lab")("lab", 6, "hosts standin uplink sudo downloads"),
   of("backups")("backup-jobs", 26, "fullness mariadb model places reuse sequences volumes"),
-  of("backups")("repositories", 3, "repositories"),
+  of("backups")("repositories", 3, "repositories charts"),
   of("backups")("storage", 26, "storage"),
   of("backups")("destinations", 19, "connections power refusals snapshots sample slow"),
   of("backups")("timeline", 1, "download timeline"),

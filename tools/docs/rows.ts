@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { expectedForm } from "../../config/values/fields";
-import { unwrapped } from "../../config/problems/schemaTree";
+import { settingsOf, unwrapped } from "../../config/problems/schemaTree";
 
 /** Returns the expected format of a string without article and examples: `IPv4 address`. */
 function checkedForm(schema: z.core.$ZodType): string | undefined {
@@ -64,7 +64,7 @@ function rowOf(path: string, schema: z.core.$ZodType): string[] {
 
 /** Key, type, default and meaning of all keys below one, such as `hosts[].address`. */
 export function rowsBelow(path: string, schema: z.core.$ZodType): string[][] {
-  const inner = unwrapped(schema);
+  const inner = settingsOf(unwrapped(schema));
   if (inner instanceof z.ZodArray) return rowsBelow(`${path}[]`, inner.element);
   if (inner instanceof z.ZodRecord) return rowsBelow(`${path}.<key>`, inner.valueType);
   if (!(inner instanceof z.ZodObject) || inner.meta()?.["isUnlisted"] === true) return [];

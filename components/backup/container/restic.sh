@@ -5,6 +5,7 @@
 #   safety    saves a dump, or files at rest, before a restore: one keeper is enough, and it never counts as the newest
 #   checkpoint  saves a draft while the app runs; with KEEPER, the places of that draft, it makes the backup before an update
 #   fill      brings the newest backup back, unless the volume has its data, or newer data
+#   compare   tells whether a volume that no gate guards has lost its data, with the result `lost`
 #   restore   brings the backup COPY back: latest, a day, a time, an ID, or @ and its generation
 #             With the ending +unless-newer, data that has the mark of that backup stays as it is
 #             COPY=folder puts in place what `apps migrate` has sent; see folder.sh
@@ -69,8 +70,10 @@ lacks_data() {
 
 # Whether `apps restore --empty` has given up the volume's data, and no backup or restore has followed.
 # That leaves a safety copy which is not `spare`, or the record of the action `emptied`.
-is_emptied() {
-  [ ! -e "$config/.bramble" ] && jq -e 'map(select(IN(.tag, .of; env.TAG + ("", "-before-restore", "+emptied"))))[0]
+is_emptied() { [ ! -e "$config/.bramble" ] && was_given_up; }
+
+was_given_up() {
+  jq -e 'map(select(IN(.tag, .of; env.TAG + ("", "-before-restore", "+emptied"))))[0]
     | . != null and (IN(.tag, .of; env.TAG) or .spare | not)' "$work/copies" >/dev/null
 }
 
@@ -81,10 +84,35 @@ refuse_outdated() {
   fi
 }
 
+# Whether a chart has started on an empty folder, or on one from before its newest backup. The lack of that
+# backup's mark is not enough, because a program may delete the files that it does not know.
+is_lost() {
+  choose "$TAG" latest && ! was_given_up || return
+  next_copy <"$work/chosen"
+  has_files || return 0
+  is_outdated || return
+  jq -r 'map(select(IN(.tag, .of; env.TAG)).mark | select(. != ""))[]' "$work/copies" >"$work/marks"
+  ! grep -qsFf "$work/marks" "$config/.bramble" || return 0
+  # No program can set the time of the last change back, as it can that of the content.
+  find "$config" -mindepth 1 -name lost+found -prune -o -exec stat -c %Z {} + >"$work/changes" || fail "the volume cannot be read"
+  awk -v saved="$order" '$1 <= saved {exit 1}' "$work/changes"
+}
+
+find_loss() {
+  [ ! -e "$stage" ] || [ "$(ls "$stage")" = found ] || fail "a restore of it has not ended"
+  survey
+  if is_lost; then finish lost "$time"; fi
+  choose "$TAG" latest || [ ! -s "$work/unread" ] || fail "$(problems unread)"
+  finish unchanged
+}
+
 save() {
   before=$(restores)
   [ ! -e "$stage" ] || [ "$(ls "$stage")" = found ] || lacks_data "the volume waits for its data"
   survey
+  if [ -n "${UNGATED:-}" ] && is_lost; then
+    fail "not saved: the volume has lost the data of its backup of $time: pulumi up brings that back"
+  fi
   # The step before writes this file last, and not for an empty volume.
   if [ ! -e "$backup/excluded" ]; then
     ! choose "$TAG" latest || is_emptied || lacks_data "the volume is empty although it has backups; restart the app to get its data back"
@@ -415,6 +443,7 @@ sync_keepers() {
 
 case $ACTION in
   save | checkpoint | safety | fill | restore | empty | sample | verify | trial | forget) while_progressing "$ACTION" ;;
+  compare) while_progressing find_loss ;;
   create) while_progressing release_folder ;;
   settle) while_progressing settle_archive ;;
   sync) while_progressing sync_keepers ;;

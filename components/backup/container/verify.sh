@@ -125,6 +125,9 @@ verify() {
     survey
   fi
   awk '!seen[$0]++' "$work/upkeep" "$work/problems" >"$backup/problems"
+  # Only the cluster knows the claims of a chart, so those count that have had a backup this week.
+  [ -z "${TAG_PREFIX:-}" ] || TAGS=$(jq -r --arg listed "${TAGS:-}" '($listed | split(" ")) + map(select(.own and .generation > now - 7 * 86400)
+    | .tag | select(startswith(env.TAG_PREFIX) and (test("[+]|-(empty|before-(update|restore))$") | not))) | unique[]' "$work/copies")
   for TAG in $TAGS; do
     (try) 2>"$work/error" || { cat "$work/error" && tail -n 1 "$work/error" >>"$backup/problems" && remove "$backup/$TAG"; }
   done

@@ -1,3 +1,4 @@
+import { checksum } from "../../shared/checksum.ts";
 import {
   type Container,
   type CronJob,
@@ -14,6 +15,7 @@ export type Action =
   | "safety"
   | "checkpoint"
   | "fill"
+  | "compare"
   | "restore"
   | "empty"
   | "emptied"
@@ -57,6 +59,16 @@ export const templateOf = ({ spec }: CronJob): PodSpec => spec.jobTemplate.spec.
 export function tagOf(pod: PodSpec): string | undefined {
   const restic = stepsOf(pod).find(({ name }) => name === "restic");
   return restic && variableOf(restic, "TAG");
+}
+
+/** A Job's name may have 63 characters, and a CronJob adds the start time to its own name. */
+const longestName = 50;
+
+/** Name of the job that backs up a volume or a database. */
+export function backupJobName(dataName: string): string {
+  const name = `backup-${dataName}`;
+  if (name.length <= longestName) return name;
+  return `${name.slice(0, longestName - 9)}-${checksum({ name }).slice(0, 8)}`;
 }
 
 /** One name for all that changes a volume or a database, so that no two do so at once. */
@@ -103,7 +115,10 @@ export function jobFrom(
   const { annotations } = cronJob.spec.jobTemplate.spec.template.metadata ?? {};
   // Only jobs that read backups mount them, so that no backup hangs when such a server is switched off.
   const formerClaims = (step: Container) =>
-    (["fill", "restore", ...overall].includes(action) ? (variableOf(step, "FORMER") ?? "") : "")
+    (["fill", "compare", "restore", ...overall].includes(action)
+      ? (variableOf(step, "FORMER") ?? "")
+      : ""
+    )
       .split(" ")
       .flatMap((one) => (one.startsWith(formerExports) ? (one.split("/")[2] ?? []) : []));
   const steps = stepsFor(action, stepsOf(pod)).map((step) => ({
@@ -162,7 +177,7 @@ export interface Head {
 
 /** How the steps of a job ended. `kept`: the data that was there is not older than the backup. */
 export interface Outcome extends Partial<Head> {
-  readonly result: "saved" | "restored" | "kept" | "empty" | "unchanged" | "failed";
+  readonly result: "saved" | "restored" | "kept" | "lost" | "empty" | "unchanged" | "failed";
   /** Of the backup; empty if there is none. */
   readonly time: string;
   readonly notes: readonly string[];

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Access, type Api, apiAt, sendTo, watched } from "../../cluster/client.ts";
+import { keepClaimJobs } from "./chartClaims.ts";
 import { publishHeld } from "./held.ts";
 import { backupResumer } from "./newVolumes.ts";
 import { ledgerName } from "./objects.ts";
@@ -59,6 +60,10 @@ async function main([home = "", ...namespaces]: readonly string[]): Promise<neve
     };
     await startStopped({ ...seen, ledger }, awake(performance.now())).catch(console.error);
     await publishHeld(api, ledger).catch(console.error);
+    for (const place of places) {
+      const [cronJobs, claims, pods] = [place.cronJobs(), place.claims(), place.pods()];
+      if (cronJobs && claims && pods) await keepClaimJobs(api, { cronJobs, claims, pods });
+    }
     const claims = read.flatMap((one) => one.claims() ?? []);
     await resumeBackups({ ...seen, claims, now: performance.now() });
     await reconcile({

@@ -46,7 +46,8 @@ export async function checkCreation(
   });
   if (live === undefined) return;
   if (live.deletionTimestamp) throw new Error(`${key} is being deleted: try again when it is gone`);
-  if (live.annotations?.[revertedAnnotation] !== undefined) return;
+  // The restorer is about to give up the job of a claim that the stack file now lists.
+  if (live.annotations?.[revertedAnnotation] ?? live.annotations?.["bramble.dev/pattern"]) return;
   if (isLeftover) await objects.releaseFields(inputs);
   else if (!retainOnDelete || !wasRetained(live, inputs))
     throw new Error(`${key} exists, and is not of this stack: delete it, or choose another name`);

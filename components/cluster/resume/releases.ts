@@ -1,6 +1,7 @@
 import { gunzipSync, gzipSync } from "node:zlib";
 import { parseAllDocuments } from "yaml";
 import { type Api, list } from "../api";
+import { pathOf, type Pod } from "../kinds.ts";
 import { holdsData, type Objects } from "./objects";
 import { type Inputs, isObject } from "../../engine/past";
 
@@ -45,6 +46,21 @@ function revisions(api: Api, release: Inputs, ...more: string[]): Promise<Secret
  */
 export async function isPending(api: Api, release: Inputs): Promise<boolean> {
   return (await revisions(api, release, "status notin (deployed,superseded,failed)")).length > 0;
+}
+
+/** Whether a pod in a release's namespace waits for a claim that is gone. Only Helm can make it again. */
+export async function lacksClaim(api: Api, release: Inputs): Promise<boolean> {
+  const { namespace = "" } = release;
+  const pods = await list<Pod>(
+    api,
+    `${pathOf("pods", namespace)}?fieldSelector=status.phase%3DPending`,
+  );
+  const wanted = pods
+    .flatMap(({ spec }) => spec.volumes ?? [])
+    .flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
+  for (const claim of wanted)
+    if ((await api(pathOf("persistentvolumeclaims", namespace, claim))) === undefined) return true;
+  return false;
 }
 
 function unpacked(inputs: Inputs, secret: Secret): Revision {

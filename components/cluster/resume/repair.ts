@@ -4,6 +4,7 @@ import {
   history,
   isMadeFrom,
   isPending,
+  lacksClaim,
   lastRevision,
   removeContent,
   settleRevision,
@@ -124,7 +125,9 @@ async function recordedRelease(
 ): Promise<Repair | undefined> {
   // Check for a pending revision after a clean run too: Helm may have been interrupted outside
   // Pulumi.
-  if (!isUnsettled(past) && !(await isPending(objects.api, release))) return undefined;
+  const checks = [isPending, lacksClaim].map((check) => check(objects.api, release));
+  const [hasPending, hasLostClaim] = await Promise.all(checks);
+  if (!isUnsettled(past) && !hasPending && !hasLostClaim) return undefined;
   const last = await lastRevision(objects.api, release);
   if (last === undefined) {
     const refusal = [{ line: `${key} is gone: run pulumi refresh, then pulumi up`, patience: 0 }];
@@ -138,8 +141,9 @@ async function recordedRelease(
   const { version, info } = last.release;
   const isRecorded = info.status === "deployed" && version === outputs?.status?.revision;
   if (isRecorded && !(await isDown(key))) return undefined;
+  const why = hasLostClaim ? "has lost a claim" : downText;
   return {
-    line: `${isRecorded ? downText : changedText}: upgrading it again`,
+    line: `${isRecorded ? why : changedText}: upgrading it again`,
     marker: `Upgrade after revision ${version}`,
     fix: async ({ inputs = {}, isUpdate }) => {
       // If Pulumi replaces the release, it has uninstalled this revision already.

@@ -8,7 +8,11 @@ import { ownClaims } from "../../../config/apps/volumes";
 import { databasesIn } from "../../../config/derived";
 import { readValue } from "../../../config/read/parse";
 import type { Config } from "../../../config/schema";
-import { ownReleases, releases as releaseRows } from "../../../config/sections/releases";
+import {
+  ownReleases,
+  releasesByNamespace,
+  releases as releaseRows,
+} from "../../../config/sections/releases";
 import { pulumiCli } from "../../lib/pulumi/cli";
 import type { StackTarget } from "../../lib/pulumi/stackTarget";
 import { isShipped, nameOfTag, withoutReason } from "./tags";
@@ -49,6 +53,10 @@ function usersIn(config: Config): (readonly [tag: string, apps: readonly string[
     ),
     ...ownReleases(config).flatMap(({ name, namespace, backup }) =>
       (backup?.claims ?? []).map((claim) => [`releases.${namespace}.${claim}`, [name]] as const),
+    ),
+    // The claims that no stack file has listed.
+    ...[...releasesByNamespace(config)].map(
+      ([namespace, all]) => [`releases.${namespace}.*`, all.map(({ name }) => name)] as const,
     ),
   ];
 }
@@ -104,6 +112,8 @@ export function relationOf(owners: Owners, app: string, tag: string): Relation |
   if (last?.includes(app)) return "owner";
   if (owners.ever.get(tag)?.includes(app)) return "former";
   if (name === app && !owners.names.has(app) && (isOwnData || isShipped(tag))) return "owner";
+  const charts = owners.ever.get(tag.replace(/^(releases\.[^.]+\.).+/, "$1*"));
+  if (last === undefined && charts?.includes(app)) return charts.length > 1 ? "possible" : "owner";
   if (last !== undefined || !isOwnData) return undefined;
   if (name === app) return "likely";
   const fits = (one: string) => `${name}-`.startsWith(`${one}-`);

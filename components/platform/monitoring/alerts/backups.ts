@@ -48,6 +48,8 @@ export interface BackupQueries {
   readonly exists: string;
   /** Has a result while BrambleBackupFailed fires for it. Unset: only its age tells. */
   readonly hasFailed?: string;
+  /** Has a result if backups are set up, and so only a volume is lacking when `exists` has none. */
+  readonly needsNone?: string;
 }
 
 export const snapshotQueries: BackupQueries = { succeededAt: snapshotAt, exists: clusterAt };
@@ -58,6 +60,17 @@ export function cronJobQueries(namespace: string, name: string): BackupQueries {
     succeededAt: `max(${succeededAt(labels("cronjob"))})`,
     exists: `max(${createdAt(labels("cronjob"))})`,
     hasFailed: `${failedAt(labels("owner_name"))} >= ${savedAt(labels("cronjob"))}`,
+  };
+}
+
+/** The worst of the backups in a namespace. */
+export function namespaceQueries(namespace: string): BackupQueries {
+  const labels = (nameLabel: string) => `namespace="${namespace}",${nameLabel}${anyBackup}`;
+  return {
+    succeededAt: `min(${succeededAt(labels("cronjob"))})`,
+    exists: `max(${createdAt(labels("cronjob"))})`,
+    hasFailed: `max(${failedAt(labels("owner_name"))} >= ${savedAt(labels("cronjob"))})`,
+    needsNone: `max(${createdAt(`namespace="${namespace}"`)})`,
   };
 }
 

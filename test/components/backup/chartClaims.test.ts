@@ -1,0 +1,164 @@
+import assert from "node:assert/strict";
+import { renderVerify } from "../../../components/backup/renderJobs";
+import { keepClaimJobs, type Seen } from "../../../components/backup/restorer/chartClaims.ts";
+import { tagOf, templateOf } from "../../../components/backup/restorer/jobs.ts";
+import { backupJobName } from "../../../components/backup/settings";
+import type { CronJob } from "../../../components/cluster/kinds.ts";
+import { lacksClaim } from "../../../components/cluster/resume/releases";
+import { claimsWithoutJob } from "../../../components/updates/charts";
+import { dataNamespaces } from "../../../components/workloads/backups";
+import { problemLine } from "../../../config/problems/problems";
+import { parseConfig } from "../../../config/read/parse";
+import { configSchema } from "../../../config/schema";
+import { withChartClaims } from "../../../operations/apps/chartClaims";
+import { FakeApi } from "../../support/cluster/FakeApi";
+import { ownCluster } from "../../support/program";
+
+const namespace = "wiki";
+const chart = {
+  chart: "wiki",
+  repository: "https://charts.example.org",
+  version: "1.0.0",
+  namespace,
+};
+const media = { enabled: false };
+
+/** A namespace whose weekly check is that of these releases, and a restorer that looks after it. */
+class Namespace {
+  readonly cluster = new FakeApi();
+  readonly api = (path: string, method = "GET", body?: object) => {
+    if (method !== "GET") this.writes += 1;
+    return Promise.resolve(this.cluster.answer(path, method, body as never));
+  };
+  writes = 0;
+
+  deploy(releases: object) {
+    const config = configSchema.parse({ ...ownCluster, media, releases });
+    for (const settings of dataNamespaces(config))
+      this.cluster.put("cronjobs", renderVerify(settings));
+    return config;
+  }
+
+  claim(name: string, metadata: object = {}, spec: object = { volumeName: "pvc-1" }) {
+    return this.cluster.put("persistentvolumeclaims", {
+      metadata: { name, namespace, ...metadata },
+      spec,
+    });
+  }
+
+  pod(claimName: string, labels: Record<string, string>, phase = "Running") {
+    const spec = {
+      containers: [],
+      volumes: [{ name: "data", persistentVolumeClaim: { claimName } }],
+    };
+    return this.cluster.put("pods", {
+      metadata: { name: claimName, namespace, labels },
+      spec,
+      status: { phase },
+    });
+  }
+
+  get seen() {
+    const [cronJobs, claims, pods] = ["cronjobs", "persistentvolumeclaims", "pods"].map((kind) =>
+      structuredClone(this.cluster.all(kind)),
+    );
+    return { cronJobs, claims, pods } as unknown as Seen;
+  }
+
+  /** The backup jobs after a round of the restorer. */
+  async jobs(): Promise<CronJob[]> {
+    await keepClaimJobs(this.api, this.seen);
+    return this.seen.cronJobs.filter(({ metadata }) => metadata.name.startsWith("backup-"));
+  }
+
+  async owners() {
+    const owners = (await this.jobs()).map((one) => [
+      tagOf(templateOf(one)),
+      one.metadata.annotations?.["bramble.dev/app"],
+    ]);
+    return Object.fromEntries(owners) as object;
+  }
+}
+
+describe("the claims of a chart", () => {
+  it("each get a job that runs beside their pod, without a setting", async () => {
+    const wiki = new Namespace();
+    wiki.deploy({ wiki: chart });
+    const long = `data-${"x".repeat(55)}-0`;
+    for (const name of ["pages", long]) wiki.claim(name);
+    wiki.pod("pages", { app: "wiki" });
+    assert.deepEqual(claimsWithoutJob(wiki.seen), ["pages", long]);
+    const jobs = await wiki.jobs();
+    assert.deepEqual(
+      jobs.map(({ metadata, spec }) => [metadata.name, spec.suspend]),
+      ["pages", long].map((name) => [backupJobName(name), undefined]),
+    );
+    assert.match(JSON.stringify(jobs[0]), /"claimName":"pages".*"matchLabels":\{"app":"wiki"\}/);
+    assert.doesNotMatch(JSON.stringify(jobs), /_claim_/);
+    await wiki.jobs();
+    assert.deepEqual([wiki.writes, claimsWithoutJob(wiki.seen)], [2, []]);
+  });
+
+  it("get none if they hold no data, are left out, or have a job of Pulumi", async () => {
+    const wiki = new Namespace();
+    wiki.deploy({ wiki: { ...chart, backup: { except: ["cache"], claims: ["listed"] } } });
+    wiki.claim("cache");
+    wiki.claim("listed");
+    wiki.claim("unbound", {}, {});
+    wiki.claim("scratch", { ownerReferences: [{ kind: "Pod" }] });
+    wiki.claim("app-backups", { labels: { "app.kubernetes.io/part-of": "app-backups" } });
+    wiki.claim("unlisted");
+    assert.deepEqual(await wiki.owners(), { "releases.wiki.unlisted": "wiki" });
+  });
+
+  it("go to their own release in a shared namespace, and the commands know them", async () => {
+    const wiki = new Namespace();
+    const config = wiki.deploy({ cache: { ...chart, backup: false }, wiki: chart, db: chart });
+    wiki.claim("of-helm", { annotations: { "meta.helm.sh/release-name": "db" } });
+    wiki.claim("of-set", { labels: { "app.kubernetes.io/instance": "cache" } });
+    wiki.claim("by-hand");
+    wiki.pod("by-hand", { release: "db" });
+    wiki.claim("plain");
+    assert.deepEqual(await wiki.owners(), {
+      "releases.wiki.of-helm": "db",
+      "releases.wiki.by-hand": "db",
+      "releases.wiki.plain": "wiki",
+    });
+    const { releases } = await withChartClaims(config, wiki.api);
+    assert.deepEqual(
+      Object.values(releases).map(({ backup }) => backup && backup.claims),
+      [false, ["plain"], ["of-helm", "by-hand"]],
+    );
+  });
+
+  it("follow the stack file, and lose their job before they are deleted", async () => {
+    const wiki = new Namespace();
+    wiki.deploy({ wiki: chart });
+    wiki.claim("pages");
+    await wiki.jobs();
+    wiki.deploy({ wiki: { ...chart, backup: { schedule: "5 4 * * *" } } });
+    assert.deepEqual(claimsWithoutJob(wiki.seen), ["pages"]);
+    assert.match(JSON.stringify(await wiki.jobs()), /"schedule":"5 4 \* \* \*"/);
+    wiki.claim("pages", { deletionTimestamp: "2027-01-01T00:00:00Z" });
+    assert.deepEqual(await wiki.jobs(), []);
+  });
+
+  it("are missed if a pod waits for one that is gone", async () => {
+    const wiki = new Namespace();
+    wiki.pod("pages", {}, "Pending");
+    assert.equal(await lacksClaim(wiki.api, { namespace }), true);
+    wiki.claim("pages");
+    assert.equal(await lacksClaim(wiki.api, { namespace }), false);
+  });
+
+  it("need a place for their backups, or the word that there are none", () => {
+    const problemsOf = (wiki: object) =>
+      parseConfig({ cluster: { source: "existing" }, media, releases: { wiki } })
+        .problems.map(problemLine)
+        .filter((line) => line.includes("backup"));
+    assert.deepEqual(problemsOf(chart), [
+      "bramble:releases.wiki: its volumes have no place for their backups: name ops.appBackups.nfs, .s3 or .ssh, or add `backup: false` if it has none",
+    ]);
+    assert.deepEqual(problemsOf({ ...chart, backup: false }), []);
+  });
+});
