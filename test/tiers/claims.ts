@@ -46,6 +46,7 @@ export const claims: Readonly<Record<string, string>> = {
   "components/backup/dump": dumps,
   "components/backup/restorer/":
     "stories every-step dead-host lost-data everything replica undo new-volumes core",
+  "components/backup/restorer/chartClaims": "shortest edits",
   "components/backup/restorer/newVolumes": "new-volumes core",
   "components/backup/runJobs": "stories every-step updates undo",
   "components/backup/scripts/": "host-scripts dead-host lost-data",
@@ -57,7 +58,7 @@ export const claims: Readonly<Record<string, string>> = {
   "components/dataChecks/": "stories replica lost-data existing",
   "components/engine/": "programs keys stories interruptions core",
   "components/gitops/": "gitops plans stories whole-platform monitoring",
-  "components/helm/": "edits plans existing core",
+  "components/helm/": "edits shortest plans existing core",
   "components/host/": "host-scripts first-contact upkeep edge-hosts cuts-hosts vm",
   "components/index.": "package programs",
   "components/ingress/": doors,
@@ -102,6 +103,8 @@ export const claims: Readonly<Record<string, string>> = {
   "components/remote/": "host-scripts first-contact run-faults bastion cuts-hosts core",
   "components/shared/": "plans stories core",
   "components/updates/": "stories every-project every-step updates undo projects homelab",
+  "components/updates/ChartChanges": "shortest edits core",
+  "components/updates/charts": "shortest edits core",
   "components/volumeMoves/": "every-lifetime every-move chores moves everything",
   "components/workloads/": "plans every-project access projects",
 
