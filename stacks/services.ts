@@ -22,6 +22,7 @@ import type { Keyring } from "../components/keyring/Keyring";
 import { databasesOf, type Workload } from "../components/workloads/workloads";
 import { backingOf } from "../components/ownApps/backing";
 import { prepareHydra } from "../components/platform/ory/prepareHydra";
+import { prepareNumbers } from "../components/platform/valkey/prepareNumbers";
 import { prepareValkey } from "../components/platform/valkey/prepareValkey";
 
 /**
@@ -105,10 +106,14 @@ export function services(
     );
     add("mariadb", mariadb, (database, uses) => mariadb.access(database, uses));
   }
+  const numbers = prepareNumbers(config, keyring);
   if (used.includes("valkey")) {
     const [volume] = backups.volumesIn(pods.valkey.namespace);
-    const { release, variables } = prepareValkey(config, keyring, volume, neverEvicted(config));
-    add("valkey", install(valkeyPart, release), () => variables);
+    const { release, variablesOf } = prepareValkey(config, keyring, volume, neverEvicted(config));
+    add("valkey", install(valkeyPart, release), (database) => {
+      const number = numbers.get(database);
+      return number === undefined ? {} : variablesOf(number);
+    });
   }
   if (used.includes("oathkeeper")) {
     const defaults = oathkeeperValues(config.services.oathkeeper.rules, used.includes("hydra"));

@@ -24,6 +24,7 @@ export interface Inputs {
   readonly environment?: Readonly<Record<string, string>>;
   readonly runs?: number;
   readonly edition?: number;
+  readonly numbers?: Readonly<Record<string, number>>;
 }
 
 interface Outputs {

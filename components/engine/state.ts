@@ -11,6 +11,8 @@ export interface StateResource<Inputs = Properties, Outputs = Properties> {
   readonly outputs?: Outputs;
   /** When it was created, in RFC 3339. */
   readonly created?: string;
+  /** The URNs of the resources that it depends on. */
+  readonly dependencies?: readonly string[];
   readonly deletedWith?: string;
   readonly retainOnDelete?: boolean;
   /** It has been replaced, and Pulumi still has to delete it. */

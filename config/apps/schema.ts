@@ -212,7 +212,7 @@ const app = z.strictObject({
       extensions: z.array(extension).default([]).describe("Extensions of PostgreSQL."),
     })
     .prefault({})
-    .describe("Its database, if it `uses` postgres or mariadb."),
+    .describe("Its database, if it `uses` postgres, mariadb or valkey."),
   networks: z
     .array(appName)
     .default([])

@@ -40,6 +40,12 @@ export function* chartVersionProblems(config: Config): Iterable<Problem> {
         `services.valkey.values.${former}`,
         `the chart calls this \`${key}\`: rename it, and compare its form with the chart's UPGRADE.md`,
       );
+  const tag = pinnedImage.safeParse(services.valkey.values).data?.image.tag;
+  if (/^([78]|9\.0)\b/.test(tag ?? ""))
+    yield problem(
+      "services.valkey.values.image.tag",
+      `Valkey ${String(tag)} cannot keep an app out of other databases: ${fix("9.1")}`,
+    );
   if (isOlderChart(services.valkey.version, "1.0.0"))
     yield problem(
       "services.valkey.version",

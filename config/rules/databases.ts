@@ -13,6 +13,8 @@ const reservedNames: Record<DatabaseServer, readonly string[]> = {
   mariadb: ["mysql", "sys", "root"],
 };
 
+const servers = [...databaseServers, "valkey"] as const;
+
 function* extensionProblems(
   { services }: Config,
   path: string,
@@ -38,8 +40,8 @@ export function* databaseProblems(config: Config): Problems {
   const hasHydra = usedServices(config).includes("hydra");
   for (const [app, { uses, database }] of Object.entries(apps)) {
     const path = `apps.${app}.database`;
-    if (database.name !== undefined && !databaseServers.some((one) => uses.includes(one)))
-      yield problem(`${path}.name`, "needs a database server: add postgres or mariadb to `uses`");
+    if (database.name !== undefined && !servers.some((one) => uses.includes(one)))
+      yield problem(`${path}.name`, "needs a database server: add postgres, mariadb or valkey to `uses`");
     if (database.name === "hydra" && hasHydra && uses.includes("postgres"))
       yield problem(`${path}.name`, "hydra is the database of Hydra: choose another name");
     if (database.extensions.length > 0 && !uses.includes("postgres"))
@@ -76,7 +78,7 @@ export function* databaseProblems(config: Config): Problems {
  */
 function* emptyDatabaseProblems(config: Config): Problems {
   const { apps } = config;
-  const clients = databaseServers.map((server) => appsUsing(config, server));
+  const clients = servers.map((server) => appsUsing(config, server));
   const rows = Object.entries(enabledApps(apps)).filter(([name]) => clients.flat().includes(name));
   const serves = ({ port, ports, expose }: OwnAppConfig) =>
     [port ?? [], Object.keys(ports), expose].flat().length > 0;
@@ -87,9 +89,11 @@ function* emptyDatabaseProblems(config: Config): Problems {
     const related = rows.flatMap(([app, other]) => {
       const hasImage = programOf(other.image) === programOf(row.image);
       const hasVolume = mounting.includes(app);
+      // A worker gets its tasks through Valkey, and often has no volume.
+      const hasQueue = [row, other].every(({ uses }) => uses.includes("valkey"));
       const isPart = isJob
         ? other.schedule === undefined && (hasImage || hasVolume)
-        : serves(other) && hasImage && hasVolume;
+        : serves(other) && (hasQueue ? hasImage || hasVolume : hasImage && hasVolume);
       const hasServer = clients.some((users) => users.includes(name) && users.includes(app));
       return isPart && hasServer ? { app, hasVolume, database: databaseName(app, other) } : [];
     });

@@ -132,7 +132,7 @@ export const generatedSecrets = {
   },
   valkeyPassword: {
     ...ofService("valkey"),
-    description: "The password of Valkey.",
+    description: "The passwords of Valkey.",
     consumers: ["Valkey", "apps that use it"],
   },
   hydraSystemSecret: {

@@ -58,7 +58,7 @@ export const services = z.strictObject({
       ...chartOverrides,
     })
     .prefault({})
-    .describe("Valkey, a replacement for Redis."),
+    .describe("Valkey, a replacement for Redis, with a database for each app that uses it."),
   hydra: z
     .strictObject({
       host: dnsLabel.default("hydra").describe("People log in at `https://<host>.<domain>`."),

@@ -18,9 +18,9 @@ sub sql {
 }
 
 sub count_visit {
-  my ($password, $address) = $ENV{VALKEY_SERVER} =~ m{//default:(\w+)@(.+)};
+  my ($user, $password, $address, $number) = $ENV{VALKEY_URL} =~ m{//(\w+):(\w+)@(.+)/(\d+)};
   my $valkey = IO::Socket::INET->new($address) or die "Valkey does not answer\n";
-  print $valkey "AUTH $password\r\nINCR visits\r\nQUIT\r\n";
+  print $valkey "AUTH $user $password\r\nSELECT $number\r\nINCR visits\r\nQUIT\r\n";
   return join('', <$valkey>) =~ /^:(\d+)/m ? $1 : die "Valkey refuses\n";
 }
 

@@ -66,10 +66,7 @@ describe("backing services of apps", () => {
       text("DATABASE_URL"),
       `postgresql://${["backend", "generated-postgres-backend"].join(":")}@postgres-rw.postgres.svc:5432/backend`,
     );
-    assert.equal(
-      text("REDIS_URL"),
-      "redis://default:generated-valkey-password@valkey.valkey.svc:6379/0",
-    );
+    assert.match(text("REDIS_URL"), /^redis:\/\/db(\d+):\w{32}@valkey\.valkey\.svc:6379\/\1$/);
   });
 
   const inputsOf = <T>(kind: string): T[] =>

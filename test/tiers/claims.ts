@@ -99,6 +99,7 @@ export const claims: Readonly<Record<string, string>> = {
   "components/platform/postgres/": "plans replica migration core",
   "components/platform/tracing/": "plans monitoring",
   "components/platform/traefik/": doors,
+  "components/platform/valkey/": "valkey plans existing core",
   "components/platform/webCalls": "plans home-alerts",
   "components/remote/": "host-scripts first-contact run-faults bastion cuts-hosts core",
   "components/shared/": "plans stories core",

@@ -183,6 +183,7 @@ export const slots: readonly Slot[] = [
   of("backups")("full-volumes", 3, "room logs"),
   of("backups")("chores", 10, "folder moves removed"),
   of("backups")("untidy-data", 2, "programs untidy postgres"),
+  of("backups")("valkey", 1, "valkey"),
   of("backups")("dump-scripts", 7, "dumps"),
   of("scripts")(
     "host-scripts",

@@ -1,14 +1,20 @@
 import { charts } from "../../../catalogue/charts";
+import { imageReference, images } from "../../../catalogue/images";
+import { leastPrivilege } from "../../shared/podSecurity";
 import { resources } from "../../shared/resources";
 import { renderAwaitContainer } from "../../backup/awaitContainer";
 import type { BackedUpVolume } from "../../backup/settings";
 import { pods } from "../../../catalogue/network";
+import { databaseCount, sharedPermissions } from "./accounts";
 
 /** DNS name of Valkey's Service. */
 export const valkeyHost = `valkey.${charts.valkey.namespace}.svc`;
 
-/** Name of the Secret with the password. Its key is the user's name, `default`. */
+/** Name of the Secret with the passwords of `default` and `admin`, each under its user's name. */
 export const valkeyUsersSecret = "valkey-users";
+
+/** The key in that Secret with the ACL lines of all other accounts. */
+export const accountsKey = "accounts.acl";
 
 /**
  * The volume that the chart creates. The chart's init container writes a log there, and charts
@@ -26,6 +32,31 @@ export const valkeyVolume: BackedUpVolume = {
   valkey: { host: valkeyHost, secret: valkeyUsersSecret },
 };
 
+/**
+ * Adds the accounts and the number of databases to the files that the chart's init container has
+ * written. In the chart's values, an `extraConfig` of the owner would replace that number, and Valkey
+ * would refuse its data. The kubelet may run this twice, and Valkey refuses a user that is there twice.
+ */
+export const accountsScript = `set -e
+cd "$1"
+others=\`sed '/^user db[0-9]* /d' users.acl\`
+echo "$others" | cat - "$2" >users.new
+mv users.new users.acl
+printf '\\ndatabases ${databaseCount}\\n' >>valkey.conf`;
+
+const accountsContainer = {
+  name: "accounts",
+  image: imageReference(images.busybox),
+  imagePullPolicy: "IfNotPresent",
+  command: ["sh", "-c", accountsScript, "accounts", "/valkey-conf", `/users/${accountsKey}`],
+  resources: resources("10m", "8Mi", "32Mi"),
+  securityContext: { ...leastPrivilege, runAsNonRoot: true, seccompProfile: { type: "RuntimeDefault" } },
+  volumeMounts: [
+    { name: "valkey-conf", mountPath: "/valkey-conf" },
+    { name: "valkey-users-secret", mountPath: "/users", readOnly: true },
+  ],
+};
+
 /** A busy Pi takes more than the default second to start `valkey-cli`. */
 const timeoutSeconds = 5;
 
@@ -40,11 +71,12 @@ const timeoutSeconds = 5;
 export function valkeyValues(size: string, rotated?: string, volume?: BackedUpVolume) {
   const awaiting = volume && renderAwaitContainer(volume, "valkey-data", volume.user);
   return {
-    ...(awaiting && { extraInitContainers: [awaiting.container], extraVolumes: [awaiting.volume] }),
+    extraInitContainers: [accountsContainer, ...(awaiting ? [awaiting.container] : [])],
+    ...(awaiting && { extraVolumes: [awaiting.volume] }),
     auth: {
       enabled: true,
       usersExistingSecret: valkeyUsersSecret,
-      aclUsers: { default: { permissions: "~* &* +@all" } },
+      aclUsers: { default: { permissions: sharedPermissions }, admin: { permissions: "~* &* +@all" } },
     },
     persistence: { enabled: true, size, keepOnUninstall: true },
     // Only one pod may use the volume at a time.

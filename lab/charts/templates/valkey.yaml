@@ -41,35 +41,41 @@ spec:
       {{- end }}
       securityContext: { runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000 }
       initContainers:
-        # That of the real chart leaves the same in the volume.
+        # That of the real chart writes the same files.
         - name: {{ $init }}
           image: docker.io/valkey/valkey:{{ .Values.image.tag }}
-          command: [sh, -c, "date >/data/init.log"]
+          command:
+            - sh
+            - -ec
+            - |
+              date >/data/init.log
+              cd /valkey-conf
+              printf 'dir /data\naclfile /valkey-conf/users.acl\n%s' "$SETTINGS" >valkey.conf
+              : >users.acl
+              {{- range $name, $user := .Values.auth.aclUsers }}
+              echo "user {{ $name }} on >`cat /users/{{ $name }}` {{ $user.permissions }}" >>users.acl
+              {{- end }}
+          env: [{ name: SETTINGS, value: {{ toJson $settings }} }]
           securityContext: {{ omit (include "restricted" . | fromYaml) "runAsUser" | toJson }}
-          volumeMounts: [{ name: valkey-data, mountPath: /data }]
+          volumeMounts:
+            - { name: valkey-data, mountPath: /data }
+            - { name: valkey-conf, mountPath: /valkey-conf }
+            - { name: valkey-users-secret, mountPath: /users }
         {{- range .Values.extraInitContainers }}
         - {{ toJson . }}
         {{- end }}
       containers:
         - name: valkey
           image: docker.io/valkey/valkey:{{ .Values.image.tag }}
-          command:
-            - sh
-            - -c
-            - |
-              exec valkey-server - <<END
-              dir /data
-              user default on >`cat /users/default` {{ .Values.auth.aclUsers.default.permissions }}
-              $SETTINGS
-              END
-          env: [{ name: SETTINGS, value: {{ toJson $settings }} }]
+          command: [valkey-server, /valkey-conf/valkey.conf]
           readinessProbe: { tcpSocket: { port: 6379 }, periodSeconds: 2 }
           resources: {{ toJson .Values.resources }}
           securityContext: {{ omit (include "restricted" . | fromYaml) "runAsUser" | toJson }}
-          volumeMounts: [{ name: valkey-data, mountPath: /data }, { name: users, mountPath: /users }]
+          volumeMounts: [{ name: valkey-data, mountPath: /data }, { name: valkey-conf, mountPath: /valkey-conf }]
       volumes:
         - { name: valkey-data, persistentVolumeClaim: { claimName: valkey } }
-        - { name: users, secret: { secretName: {{ .Values.auth.usersExistingSecret }} } }
+        - { name: valkey-conf, emptyDir: {} }
+        - { name: valkey-users-secret, secret: { secretName: {{ .Values.auth.usersExistingSecret }} } }
         {{- range .Values.extraVolumes }}
         - {{ toJson . }}
         {{- end }}

@@ -37,6 +37,17 @@ describe("an older version of a chart of the platform", () => {
       assert.deepEqual(withValkey(version), [], version);
   });
 
+  it("is refused for an image of Valkey that has no rights by database", () => {
+    const withTag = (tag: string) =>
+      problems({
+        services: { valkey: { values: { image: { tag } } } },
+        apps: { wiki: site("wiki", { uses: ["valkey"] }) },
+      });
+    for (const tag of ["8.1.4", "9.0-alpine"])
+      assert.match(withTag(tag).join(), /image.tag: .*or set 9.1 or newer$/);
+    for (const tag of ["9", "9.1.0", "10.0"]) assert.deepEqual(withTag(tag), [], tag);
+  });
+
   it("leaves values for Valkey behind, which are refused with their new names", () => {
     const found = problems({
       services: { valkey: { values: { valkeyConfig: "maxmemory 400mb", resources: {} } } },

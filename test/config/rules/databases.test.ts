@@ -36,6 +36,14 @@ describe("a job that gets another database than its app", () => {
       { notes: { ...notes, uses: ["mariadb"] }, job: { ...job, uses: ["mariadb"] } },
       /name: notes }` to use/,
     ],
+    [
+      "a worker that has the image of the app, and Valkey",
+      {
+        notes: { ...notes, uses: ["valkey"] },
+        worker: { image: notes.image, uses: ["valkey"] },
+      },
+      /^bramble:apps.worker.database: .*name: notes }` to use/,
+    ],
     ["a renamed app", { notes: { ...notes, formerly: "diary" }, job }, /name: diary }` to use/],
     ["a renamed job", { notes, job: { ...job, formerly: "cron" } }, /name: cron }` to keep/],
     [

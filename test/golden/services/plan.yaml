@@ -25,13 +25,42 @@
     timeout: 900
     values:
       auth:
-        aclUsers: { default: { permissions: ~* &* +@all } }
+        aclUsers:
+          admin: { permissions: ~* &* +@all }
+          default:
+            permissions: ~* &* +@all -@admin +config|get +client|list +save db=0,1,2,3,4,5,6,7,8,9,10,11,12,13,14,15
         enabled: true
         usersExistingSecret: valkey-users
       deploymentStrategy: Recreate
       extraConfig: |
         maxmemory 160mb
       extraInitContainers:
+        - command:
+            - sh
+            - -c
+            - |-
+              set -e
+              cd "$1"
+              others=`sed '/^user db[0-9]* /d' users.acl`
+              echo "$others" | cat - "$2" >users.new
+              mv users.new users.acl
+              printf '\ndatabases 256\n' >>valkey.conf
+            - accounts
+            - /valkey-conf
+            - /users/accounts.acl
+          image: docker.io/busybox:1.38.0
+          imagePullPolicy: IfNotPresent
+          name: accounts
+          resources: { limits: { memory: 32Mi }, requests: { cpu: 10m, memory: 8Mi } }
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: { drop: [ ALL ] }
+            readOnlyRootFilesystem: true
+            runAsNonRoot: true
+            seccompProfile: { type: RuntimeDefault }
+          volumeMounts:
+            - { mountPath: /valkey-conf, name: valkey-conf }
+            - { mountPath: /users, name: valkey-users-secret, readOnly: true }
         - command:
             - sh
             - -c

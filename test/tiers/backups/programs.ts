@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { cached, digestOf, folderFor } from "../../../lab/cache";
 import { condaFolder } from "../../../lab/conda";
 import { buildGoModule, builtPrograms } from "../../../lab/goModules";
+import { condaVersions } from "../../../lab/images/layers";
 import { fullOutputOf } from "../../../lab/programs";
 import { jobPackages, jobPrograms, postgresVersion, restic } from "../../../lab/shipped";
 import { shippedSuite, unpacked } from "../../../lab/shipped";
@@ -69,6 +70,7 @@ const servers = {
   earlierMariadb: () => mariadbOf("bookworm"),
   mysql: () => fromConda("mysql", "mysql-server=9", "mysql-client=9"),
   mongodb: () => fromConda("mongodb", "mongodb=8", "mongo-tools"),
+  valkey: () => fromConda("valkey", `valkey-server=${condaVersions.valkey}`),
 };
 
 export type ServerName = keyof typeof servers;
