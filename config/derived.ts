@@ -22,7 +22,10 @@ export function appsUsing(config: Config, service: ServiceName): string[] {
 }
 
 /** The databases of a server, each with its apps. Hydra has one in PostgreSQL. */
-export function databasesIn(config: Config, server: DatabaseServer | "valkey"): Map<string, string[]> {
+export function databasesIn(
+  config: Config,
+  server: DatabaseServer | "valkey",
+): Map<string, string[]> {
   const databases = new Map<string, string[]>();
   for (const app of appsUsing(config, server)) {
     const row = config.apps[app];

@@ -17,6 +17,8 @@ apps:
     health: /health
     # Each request starts a Chromium, which is told not to use /dev/shm.
     resources: { memory: 256Mi, memoryLimit: 1536Mi }
+    volumes:
+      /config: { tmpfs: 16Mi } # the image declares this folder, and keeps nothing there by default
 media:
   apps:
     # A `uses` of Prowlarr in your stack file replaces this list, so repeat flaresolverr in it.

@@ -1,4 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
+import { outside, valueOf } from "../components/engine/outside";
+import { registriesOf } from "../components/k3s/plainCluster";
+import { declaredVolumes } from "../components/registry/declaredVolumes";
+import { ImageVolumes } from "../components/updates/imageVolumes";
+import { readRegistryCredentials } from "../config/secrets/values";
 import { registerChangeGuard } from "../components/updates/registerChangeGuard";
 import { clientsOf } from "../components/backup/dataServers";
 import { namespacesBeforeDestroy, restorerNamespace } from "../components/workloads/backups";
@@ -9,11 +14,21 @@ import type { Readiness } from "../components/cluster/rollout/Readiness";
 import { registerMoves } from "../components/volumeMoves/registerMoves";
 import { stackApps } from "../config/apps/stackApps";
 
+function checkImageVolumes(config: Config, credentials: pulumi.Output<string> | undefined): void {
+  const run = outside();
+  if (run === undefined) return;
+  const logins = async () => readRegistryCredentials((await valueOf(credentials)) ?? "{}");
+  const volumesOf = declaredVolumes(registriesOf(config), logins);
+  const { transformation } = new ImageVolumes(run, stackApps(config), volumesOf);
+  pulumi.runtime.registerStackTransformation(transformation);
+}
+
 /**
  * Moves volumes, and backs apps up before they are changed, removed or destroyed. Call it before all
  * other transformations are registered.
  */
-export function guardChanges(config: Config) {
+export function guardChanges(config: Config, registryCredentials?: pulumi.Output<string>) {
+  checkImageVolumes(config, registryCredentials);
   const guarded = guardedStack(config);
   const guard = registerChangeGuard(guarded);
   const moveVolumes = registerMoves(config, guarded);

@@ -86,7 +86,7 @@ export function deploy({ config, secrets, appSecrets, dashboards }: Settings): {
 } {
   const destination = appBackupDestination(config);
   requireOwnKeys((keys) => hadOtherDestination(keys, destination && destinationOf(destination)));
-  const changes = guardChanges(config);
+  const changes = guardChanges(config, secrets.registryCredentials);
   const resumption = resume(changes.versions, config.cluster.source);
   const keyring = new Keyring(secrets);
   const target = cluster(config, secrets, keyring, resumption, changes.beforeChanges);

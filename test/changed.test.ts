@@ -53,7 +53,7 @@ describe("the claims of the slots", () => {
 
 describe("the slots of a change", () => {
   it("are those of the closest claim, also for a file that is deleted", () => {
-    assert.deepEqual(namesFor("operations/lib/registry/gone.ts"), ["registry"]);
+    assert.deepEqual(namesFor("components/registry/gone.ts"), ["registry"]);
     assert.deepEqual(namesFor("docs/tutorial.md"), ["tutorial"]);
   });
 

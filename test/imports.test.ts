@@ -24,7 +24,7 @@ function wrongChains(
 
 /** The folders of `components/` and `operations/`, from the bottom up. Each imports only those before it. */
 const orders = {
-  components: `shared engine remote cluster host k3s keyring namespace ingress gitops app backup updates
+  components: `shared engine remote cluster host k3s registry keyring namespace ingress gitops app backup updates
     appNamespace helm platform ownApps media ops workloads alerting capacity volumeMoves dataChecks`,
   operations: `lib plan testing log secrets init migrate hosts import drift gitops apps cluster doctor
     benchmark`,

@@ -19,6 +19,10 @@ export const isWrittenFolder = ({
 }: Partial<VolumeConfig>): boolean =>
   (nfs ?? hostPath) !== undefined && type !== "Socket" && readOnly !== true;
 
+/** Whether a path that an image declares as `VOLUME` is one for files that nobody misses. */
+export const isTemporaryFolder = (path: string): boolean =>
+  /^(\/var)?\/(tmp|run|cache|log)(\/|$)/.test(path);
+
 /** An entry of `volumes`, of an app or of one of its sidecars. */
 export interface Mount {
   readonly app: string;

@@ -41,7 +41,10 @@ export function* databaseProblems(config: Config): Problems {
   for (const [app, { uses, database }] of Object.entries(apps)) {
     const path = `apps.${app}.database`;
     if (database.name !== undefined && !servers.some((one) => uses.includes(one)))
-      yield problem(`${path}.name`, "needs a database server: add postgres, mariadb or valkey to `uses`");
+      yield problem(
+        `${path}.name`,
+        "needs a database server: add postgres, mariadb or valkey to `uses`",
+      );
     if (database.name === "hydra" && hasHydra && uses.includes("postgres"))
       yield problem(`${path}.name`, "hydra is the database of Hydra: choose another name");
     if (database.extensions.length > 0 && !uses.includes("postgres"))

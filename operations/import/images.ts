@@ -1,5 +1,5 @@
 import { imageName } from "../../config/values/fields";
-import { normalImage } from "../lib/registry/imageName";
+import { normalImage } from "../../components/registry/imageName";
 import type { ImageFacts } from "./model";
 import { type Ask, expecting } from "./questions";
 import type { inspectImage } from "./registry";

@@ -1,8 +1,8 @@
-import { partsOf } from "../lib/registry/imageName";
-import type { Logins } from "../lib/registry/logins";
-import { configOf } from "../lib/registry/manifests";
-import { type ImageProblem, problemOf, repositoryAt } from "../lib/registry/repository";
-import { registryUrl } from "../lib/registry/requests";
+import { partsOf } from "../../components/registry/imageName";
+import type { Logins } from "../../components/registry/logins";
+import { configOf } from "../../components/registry/manifests";
+import { type ImageProblem, problemOf, repositoryAt } from "../../components/registry/repository";
+import { registryUrl } from "../../components/registry/requests";
 import type { ImageFacts } from "./model";
 
 /** Asks an image's registry about it; of several architectures, about arm64. Never throws. */

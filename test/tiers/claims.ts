@@ -149,7 +149,7 @@ export const claims: Readonly<Record<string, string>> = {
   "operations/lib/diagnosis/": "doctor access full-disk",
   "operations/lib/inspect/": "doctor host-scripts",
   "operations/lib/inspect/hostStates": "snapshots everything going-back household",
-  "operations/lib/registry/": "registry",
+  "components/registry/": "registry",
   "operations/lib/secrets/": "stories keys rotations",
   "operations/lib/ssh/": "first-contact bastion host-scripts",
   "operations/log/": "commands",

@@ -50,7 +50,11 @@ const accountsContainer = {
   imagePullPolicy: "IfNotPresent",
   command: ["sh", "-c", accountsScript, "accounts", "/valkey-conf", `/users/${accountsKey}`],
   resources: resources("10m", "8Mi", "32Mi"),
-  securityContext: { ...leastPrivilege, runAsNonRoot: true, seccompProfile: { type: "RuntimeDefault" } },
+  securityContext: {
+    ...leastPrivilege,
+    runAsNonRoot: true,
+    seccompProfile: { type: "RuntimeDefault" },
+  },
   volumeMounts: [
     { name: "valkey-conf", mountPath: "/valkey-conf" },
     { name: "valkey-users-secret", mountPath: "/users", readOnly: true },
@@ -76,7 +80,10 @@ export function valkeyValues(size: string, rotated?: string, volume?: BackedUpVo
     auth: {
       enabled: true,
       usersExistingSecret: valkeyUsersSecret,
-      aclUsers: { default: { permissions: sharedPermissions }, admin: { permissions: "~* &* +@all" } },
+      aclUsers: {
+        default: { permissions: sharedPermissions },
+        admin: { permissions: "~* &* +@all" },
+      },
     },
     persistence: { enabled: true, size, keepOnUninstall: true },
     // Only one pod may use the volume at a time.

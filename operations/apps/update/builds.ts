@@ -1,6 +1,6 @@
-import { configOf, summaryOf } from "../../lib/registry/manifests";
-import { Missing } from "../../lib/registry/repository";
-import type { AskRepository } from "./mirrors";
+import { configOf, summaryOf } from "../../../components/registry/manifests";
+import { Missing } from "../../../components/registry/repository";
+import type { AskRepository } from "../../../components/registry/mirrors";
 import { compareReleases, type Version, versionOf } from "./tags";
 
 /** The tags of a repository, and those of them that name a version and no pre-release. */

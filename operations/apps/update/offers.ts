@@ -1,7 +1,7 @@
 import { postgresMajor, postgresUpgrade } from "../../../config/apps/postgresImages";
-import { partsOf } from "../../lib/registry/imageName";
+import { partsOf } from "../../../components/registry/imageName";
 import { type Builds, buildsOf, daysApart } from "./builds";
-import type { repositoriesOf } from "./mirrors";
+import type { repositoriesOf } from "../../../components/registry/mirrors";
 import { programOf } from "./programs";
 import { isBeyond, type Recommended, releasedOf } from "./recommended";
 import { isTooShort, type ImageRequirements, stepsOf } from "./steps";

@@ -1,3 +1,4 @@
+import { isTemporaryFolder } from "../../../config/apps/volumes";
 import { posix } from "node:path";
 import { sizeOf } from "../compose/printed";
 import type { Fields, Project, Service } from "../model";
@@ -122,10 +123,9 @@ export function sourceMounts(
     // it copies.
     const declared = "x-fills" in service.values ? [] : (imageVolumes(service) ?? []);
     for (const target of declared.map(cleanPath)) {
-      const isTemporary = /^(\/var)?\/(tmp|run|cache|log)(\/|$)/.test(target);
       // A `VOLUME` needs its own mount even inside another volume: containerd would otherwise mount
       // a temporary folder there.
-      if (isTemporary || byTarget.has(target)) continue;
+      if (isTemporaryFolder(target) || byTarget.has(target)) continue;
       const mount = volumeOf(project, service, { type: "volume", target });
       byTarget.set(target, { ...mount, key: "image" });
     }

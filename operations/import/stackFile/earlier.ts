@@ -4,7 +4,7 @@ import type { Project, Service } from "../model";
 import { textOf } from "../mounts/source";
 import { appNameOf, longName, plainName } from "../translate/names";
 import { askYesNo } from "../questions";
-import { normalImage } from "../../lib/registry/imageName";
+import { normalImage } from "../../../components/registry/imageName";
 import { repositoryOf } from "../source";
 import type { Context } from "../translate/translation";
 import { dataPrograms, imagesOf } from "../../../catalogue/databases";

@@ -7,9 +7,9 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { inspectImage } from "../../../operations/import/registry";
-import { normalImage } from "../../../operations/lib/registry/imageName";
-import { repositoryAt } from "../../../operations/lib/registry/repository";
-import { registryUrl } from "../../../operations/lib/registry/requests";
+import { normalImage } from "../../../components/registry/imageName";
+import { repositoryAt } from "../../../components/registry/repository";
+import { registryUrl } from "../../../components/registry/requests";
 
 const documents = new Map<string, string>();
 function stored(value: object, tag?: string): string {

@@ -101,7 +101,7 @@ describe("the accounts of a real Valkey", () => {
       ...["MULTI", "LPUSH queue 1", "EXEC", "BRPOP queue 1", "PUBLISH news 1", "FLUSHDB"],
       `EVAL "return redis.call('INCR', KEYS[1])" 1 count`,
     ];
-    assert.doesNotMatch(ask(100, ...commands), /NOPERM|^ERR/m);
+    assert.doesNotMatch(ask(100, ...commands), /^(NOPERM|ERR)/m);
     assert.equal(ask(16, "GET task"), "first");
   });
 

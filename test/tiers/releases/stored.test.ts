@@ -106,6 +106,11 @@ for (const archive of readdirSync(storedReleases)) {
       }
     });
 
+    it("leaves its apps in Valkey's database 0", () => {
+      const { newState } = stepOf(":ValkeyDatabases::valkey");
+      assert.deepEqual(valueAt(newState, ["inputs", "numbers"]), { diary: 0, guestbook: 0 });
+    });
+
     // The release after 3d67fa1 gave each app the container that waits for its data.
     if (commit !== "3d67fa1") {
       it("changes nothing in the pod of an app but the images that Bramble pins, and the time zone", () => {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as fc from "fast-check";
 import { offersFor } from "../../../../operations/apps/update/offers";
 import type { ImageRequirements } from "../../../../operations/apps/update/steps";
-import { digestOf, Missing, type Repository } from "../../../../operations/lib/registry/repository";
+import { digestOf, Missing, type Repository } from "../../../../components/registry/repository";
 
 /**
  * STAND-IN for a repository. Each word is a build: its tags, joined by `=`, then `@` and its date, then

@@ -1,7 +1,7 @@
 // A client for the OCI distribution specification, and for the token specification of Distribution.
 import { createHash } from "node:crypto";
 import { z } from "zod";
-import { jsonAs } from "../../../config/read/parseQuietly";
+import { jsonAs } from "../../config/read/parseQuietly";
 import { withoutAlias } from "./imageName";
 import { loginAmong, savedLogin } from "./logins";
 import { type Endpoint, loginFixOf, request } from "./requests";

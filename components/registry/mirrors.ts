@@ -1,9 +1,9 @@
-import type { Registries } from "../../../components/k3s/registries";
-import { withoutAlias } from "../../lib/registry/imageName";
-import type { Logins } from "../../lib/registry/logins";
-import { NoImage } from "../../lib/registry/manifests";
-import { Missing, problemOf, type Repository, repositoryAt } from "../../lib/registry/repository";
-import { registryUrl } from "../../lib/registry/requests";
+import type { Registries } from "../k3s/registries";
+import { withoutAlias } from "./imageName";
+import type { Logins } from "./logins";
+import { NoImage } from "./manifests";
+import { Missing, problemOf, type Repository, repositoryAt } from "./repository";
+import { registryUrl } from "./requests";
 
 /** Asks a repository's servers in turn, until one answers. The error names the problem of each. */
 export type AskRepository = <T>(question: (repository: Repository) => Promise<T>) => Promise<T>;
@@ -24,6 +24,7 @@ function rewritten(repository: string, rules: Readonly<Record<string, string>>):
 export function repositoriesOf(
   { mirrors, configs }: Registries,
   stackLogins: () => Promise<Logins>,
+  signal?: AbortSignal,
 ) {
   let decrypted: Promise<Logins> | undefined;
   /**
@@ -39,7 +40,7 @@ export function repositoriesOf(
     const login = configs[key]?.auth ? (await (decrypted ??= stackLogins()))[key] : undefined;
     const logins = login && { [host]: login };
     const loginFix = login && "check the secret registryCredentials";
-    return repositoryAt({ url, repository, logins, loginFix, tls: configs[key] });
+    return repositoryAt({ url, repository, logins, loginFix, tls: configs[key], signal });
   }
 
   return (host: string, repository: string): AskRepository => {

@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { z } from "zod";
-import { run } from "../../../components/shared/run";
-import { jsonAs } from "../../../config/read/parseQuietly";
+import { run } from "../shared/run";
+import { jsonAs } from "../../config/read/parseQuietly";
 import { withoutAlias } from "./imageName";
 
 export type Login = Readonly<Record<"username" | "password", string>>;

@@ -17,6 +17,8 @@ export interface Endpoint {
   readonly logins?: Logins | undefined;
   /** What to do about a refused login. Default: `docker login`. */
   readonly loginFix?: string | undefined;
+  /** Ends all requests, and their waits. */
+  readonly signal?: AbortSignal | undefined;
   readonly tls?: { readonly ca?: string; readonly insecureSkipVerify: boolean } | undefined;
 }
 
@@ -70,7 +72,7 @@ async function follow(
   authorizations: Authorizations,
   method: Method,
 ) {
-  const signal = AbortSignal.timeout(10_000);
+  const signal = AbortSignal.any([AbortSignal.timeout(10_000), endpoint.signal ?? []].flat());
   for (let url = first, hop = 0; hop < 6; hop++) {
     const mayBePlain =
       url.origin === endpoint.url.origin || (isLocal(url) && isLocal(endpoint.url));
@@ -119,6 +121,8 @@ export async function request(
       const time = waitSeconds > 60 ? ` ${Math.ceil(waitSeconds / 60)} minutes` : "";
       throw new Error(`limits requests: wait${time}, or ${loginFixOf(endpoint)}`);
     }
-    await sleep(1000 * (waitSeconds >= 0 ? waitSeconds : 2 ** attempt / 2));
+    await sleep(1000 * (waitSeconds >= 0 ? waitSeconds : 2 ** attempt / 2), undefined, {
+      signal: endpoint.signal,
+    });
   }
 }
