@@ -27,16 +27,19 @@ export function accountOf(database: number, adminPassword: string) {
   return { user, password };
 }
 
+const lineOf = (user: string, password: string, permissions: string) =>
+  `user ${user} on #${createHash("sha256").update(password).digest("hex")} ${permissions}\n`;
+
 /**
- * The lines of Valkey's ACL file for the accounts of all databases.
+ * The lines of Valkey's ACL file for the administrator `bramble`, and for all databases.
  *
  * @see https://valkey.io/topics/acl/
  */
 export const accountLines = (adminPassword: string): string =>
-  ownDatabases
-    .map((database) => {
+  [
+    lineOf("bramble", adminPassword, "~* &* +@all"),
+    ...ownDatabases.map((database) => {
       const { user, password } = accountOf(database, adminPassword);
-      const hash = createHash("sha256").update(password).digest("hex");
-      return `user ${user} on #${hash} ${appCommands} db=${database}\n`;
-    })
-    .join("");
+      return lineOf(user, password, `${appCommands} db=${database}`);
+    }),
+  ].join("");

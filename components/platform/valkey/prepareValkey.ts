@@ -5,7 +5,7 @@ import type { Keyring } from "../../keyring/Keyring";
 import type { BackedUpVolume } from "../../backup/settings";
 import { accountLines, accountOf } from "./accounts";
 import { sharedPassword } from "./numbers";
-import { accountsKey, valkeyHost, valkeyUsersSecret, valkeyValues } from "./values";
+import { accountsSecret, valkeyHost, valkeyUsersSecret, valkeyValues } from "./values";
 import { newPassword } from "../../shared/password";
 
 /**
@@ -25,11 +25,13 @@ export function prepareValkey(
     keyring.keep(entry, since, newPassword(name, 32, { since }).result).value;
   const shared = kept(sharedPassword, "valkeyPassword");
   const admin = kept(`${sharedPassword}-admin`);
-  const stringData = { default: shared, admin, [accountsKey]: admin.apply(accountLines) };
   return {
     release: {
       defaults: { ...valkeyValues(config.services.valkey.storage, since, volume), ...priority },
-      secrets: [{ name: valkeyUsersSecret, stringData }],
+      secrets: [
+        { name: valkeyUsersSecret, stringData: { default: shared } },
+        { name: accountsSecret, stringData: { password: admin, acl: admin.apply(accountLines) } },
+      ],
     },
     variablesOf: (database: number) => {
       // The URL names `default` too, because some clients would log in with an empty name.

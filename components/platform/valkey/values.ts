@@ -10,11 +10,11 @@ import { databaseCount, sharedPermissions } from "./accounts";
 /** DNS name of Valkey's Service. */
 export const valkeyHost = `valkey.${charts.valkey.namespace}.svc`;
 
-/** Name of the Secret with the passwords of `default` and `admin`, each under its user's name. */
+/** Name of the Secret with the password. Its key is the user's name, `default`. */
 export const valkeyUsersSecret = "valkey-users";
 
-/** The key in that Secret with the ACL lines of all other accounts. */
-export const accountsKey = "accounts.acl";
+/** Name of the Secret with the administrator's `password`, and the `acl` of all further accounts. */
+export const accountsSecret = "valkey-accounts";
 
 /**
  * The volume that the chart creates. The chart's init container writes a log there, and charts
@@ -39,7 +39,7 @@ export const valkeyVolume: BackedUpVolume = {
  */
 export const accountsScript = `set -e
 cd "$1"
-others=\`sed '/^user db[0-9]* /d' users.acl\`
+others=\`sed -E '/^user (bramble|db[0-9]+) /d' users.acl\`
 echo "$others" | cat - "$2" >users.new
 mv users.new users.acl
 printf '\\ndatabases ${databaseCount}\\n' >>valkey.conf`;
@@ -48,7 +48,7 @@ const accountsContainer = {
   name: "accounts",
   image: imageReference(images.busybox),
   imagePullPolicy: "IfNotPresent",
-  command: ["sh", "-c", accountsScript, "accounts", "/valkey-conf", `/users/${accountsKey}`],
+  command: ["sh", "-c", accountsScript, "accounts", "/valkey-conf", "/accounts/acl"],
   resources: resources("10m", "8Mi", "32Mi"),
   securityContext: {
     ...leastPrivilege,
@@ -57,7 +57,7 @@ const accountsContainer = {
   },
   volumeMounts: [
     { name: "valkey-conf", mountPath: "/valkey-conf" },
-    { name: "valkey-users-secret", mountPath: "/users", readOnly: true },
+    { name: "accounts", mountPath: "/accounts", readOnly: true },
   ],
 };
 
@@ -76,14 +76,14 @@ export function valkeyValues(size: string, rotated?: string, volume?: BackedUpVo
   const awaiting = volume && renderAwaitContainer(volume, "valkey-data", volume.user);
   return {
     extraInitContainers: [accountsContainer, ...(awaiting ? [awaiting.container] : [])],
-    ...(awaiting && { extraVolumes: [awaiting.volume] }),
+    extraVolumes: [
+      { name: "accounts", secret: { secretName: accountsSecret } },
+      ...(awaiting ? [awaiting.volume] : []),
+    ],
     auth: {
       enabled: true,
       usersExistingSecret: valkeyUsersSecret,
-      aclUsers: {
-        default: { permissions: sharedPermissions },
-        admin: { permissions: "~* &* +@all" },
-      },
+      aclUsers: { default: { permissions: sharedPermissions } },
     },
     persistence: { enabled: true, size, keepOnUninstall: true },
     // Only one pod may use the volume at a time.

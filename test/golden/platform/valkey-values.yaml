@@ -8,13 +8,13 @@ extraInitContainers:
       - |-
         set -e
         cd "$1"
-        others=`sed '/^user db[0-9]* /d' users.acl`
+        others=`sed -E '/^user (bramble|db[0-9]+) /d' users.acl`
         echo "$others" | cat - "$2" >users.new
         mv users.new users.acl
         printf '\ndatabases 256\n' >>valkey.conf
       - accounts
       - /valkey-conf
-      - /users/accounts.acl
+      - /accounts/acl
     resources: { requests: { cpu: 10m, memory: 8Mi }, limits: { memory: 32Mi } }
     securityContext:
       allowPrivilegeEscalation: false
@@ -24,14 +24,14 @@ extraInitContainers:
       seccompProfile: { type: RuntimeDefault }
     volumeMounts:
       - { name: valkey-conf, mountPath: /valkey-conf }
-      - { name: valkey-users-secret, mountPath: /users, readOnly: true }
+      - { name: accounts, mountPath: /accounts, readOnly: true }
+extraVolumes: [ { name: accounts, secret: { secretName: valkey-accounts } } ]
 auth:
   enabled: true
   usersExistingSecret: valkey-users
   aclUsers:
     default:
       permissions: ~* &* +@all -@admin +config|get +client|list +save db=0,1,2,3,4,5,6,7,8,9,10,11,12,13,14,15
-    admin: { permissions: ~* &* +@all }
 persistence: { enabled: true, size: 1Gi, keepOnUninstall: true }
 deploymentStrategy: Recreate
 podAnnotations: { bramble.dev/rotated: 2026-11-21 }

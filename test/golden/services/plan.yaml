@@ -10,6 +10,11 @@
 - Secret:
     apiVersion: v1
     kind: Secret
+    metadata: { name: valkey-accounts, namespace: valkey }
+    stringData: "[secret]"
+- Secret:
+    apiVersion: v1
+    kind: Secret
     metadata: { name: valkey-users, namespace: valkey }
     stringData: "[secret]"
 - Release:
@@ -26,7 +31,6 @@
     values:
       auth:
         aclUsers:
-          admin: { permissions: ~* &* +@all }
           default:
             permissions: ~* &* +@all -@admin +config|get +client|list +save db=0,1,2,3,4,5,6,7,8,9,10,11,12,13,14,15
         enabled: true
@@ -41,13 +45,13 @@
             - |-
               set -e
               cd "$1"
-              others=`sed '/^user db[0-9]* /d' users.acl`
+              others=`sed -E '/^user (bramble|db[0-9]+) /d' users.acl`
               echo "$others" | cat - "$2" >users.new
               mv users.new users.acl
               printf '\ndatabases 256\n' >>valkey.conf
             - accounts
             - /valkey-conf
-            - /users/accounts.acl
+            - /accounts/acl
           image: docker.io/busybox:1.38.0
           imagePullPolicy: IfNotPresent
           name: accounts
@@ -60,7 +64,7 @@
             seccompProfile: { type: RuntimeDefault }
           volumeMounts:
             - { mountPath: /valkey-conf, name: valkey-conf }
-            - { mountPath: /users, name: valkey-users-secret, readOnly: true }
+            - { mountPath: /accounts, name: accounts, readOnly: true }
         - command:
             - sh
             - -c
@@ -102,6 +106,7 @@
             - { mountPath: /volume, name: valkey-data, readOnly: true }
             - { mountPath: /restorer, name: await-valkey-data, readOnly: true }
       extraVolumes:
+        - { name: accounts, secret: { secretName: valkey-accounts } }
         - downwardAPI:
             items:
               - fieldRef: { apiVersion: v1, fieldPath: "metadata.annotations['bramble.dev/await-valkey-data']" }

@@ -29,7 +29,7 @@ async function deploy(apps: Record<string, object>, keyring?: string) {
     numberOf: (name: string) => Number(new URL(urlOf(name)).pathname.slice(1)),
     keyring: decoded(/^keyring (\S+)/.exec(stdin)?.[1]),
     server: registrations
-      .filter(({ name }) => ["valkey", "valkey-users"].includes(name))
+      .filter(({ name }) => ["valkey", "valkey-users", "valkey-accounts"].includes(name))
       .flatMap(({ custom, inputs }) => (custom ? [inputs] : [])),
   };
 }
