@@ -3,6 +3,7 @@ import type { Priority } from "../../../catalogue/eviction";
 import type { Config } from "../../../config/schema";
 import type { Keyring } from "../../keyring/Keyring";
 import type { BackedUpVolume } from "../../backup/settings";
+import type { ReleaseSecret } from "../../helm/ChartRelease";
 import { accountLines, accountOf } from "./accounts";
 import { sharedPassword } from "./numbers";
 import { accountsSecret, valkeyHost, valkeyUsersSecret, valkeyValues } from "./values";
@@ -25,13 +26,14 @@ export function prepareValkey(
     keyring.keep(entry, since, newPassword(name, 32, { since }).result).value;
   const shared = kept(sharedPassword, "valkeyPassword");
   const admin = kept(`${sharedPassword}-admin`);
+  const secrets: ReleaseSecret[] = [
+    { name: valkeyUsersSecret, stringData: { default: shared } },
+    { name: accountsSecret, stringData: { password: admin, acl: admin.apply(accountLines) } },
+  ];
   return {
     release: {
       defaults: { ...valkeyValues(config.services.valkey.storage, since, volume), ...priority },
-      secrets: [
-        { name: valkeyUsersSecret, stringData: { default: shared } },
-        { name: accountsSecret, stringData: { password: admin, acl: admin.apply(accountLines) } },
-      ],
+      secrets,
     },
     variablesOf: (database: number) => {
       // The URL names `default` too, because some clients would log in with an empty name.

@@ -303,7 +303,16 @@ const touched: Partial<Record<InventoryName, readonly [Sections, string[] | "eve
   ],
   valkeyPassword: [
     appsAlone,
-    ["keyring", "valkey-password", "valkey-password-admin", "valkey-users", "valkey-accounts", "valkey", "web", "web"],
+    [
+      "keyring",
+      "valkey-password",
+      "valkey-password-admin",
+      "valkey-users",
+      "valkey-accounts",
+      "valkey",
+      "web",
+      "web",
+    ],
   ],
   appBackupPassword: [
     own,
