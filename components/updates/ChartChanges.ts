@@ -16,9 +16,14 @@ import { noBackupNotice } from "./forecast";
 import type { GuardedRun } from "./GuardedRun";
 import { whyNoBackup } from "./plan";
 
-/** The inputs that decide what Helm installs. A repair changes only the description. */
-const contentOf = ({ chart, version, values, checksum }: Readonly<Record<string, unknown>>) =>
-  valueOf([chart, version, values, checksum]);
+/**
+ * The inputs that decide what Helm installs. A repair changes only the description. A rotation changes
+ * only the pods' annotations, and its backup job would have a password that the server does not know yet.
+ */
+export async function contentOf(inputs: Readonly<Record<string, unknown>>) {
+  const { chart, version, checksum, values } = (await valueOf(inputs)) ?? inputs;
+  return [chart, version, checksum, { ...(values as object), podAnnotations: undefined }];
+}
 
 /** Backs up the volumes of a Helm release before it is upgraded or removed. */
 export class ChartChanges {
