@@ -2,7 +2,7 @@ import { read } from "../../components/cluster/api";
 import { type Claim, pathOf } from "../../components/cluster/kinds.ts";
 import { patience } from "../../components/cluster/rollout/pods";
 import { until, type Watch } from "../../components/cluster/waiting";
-import { type Data, savedFolder } from "../../components/updates/deployed";
+import { type Data, dataOf, groupOf, savedFolder } from "../../components/updates/deployed";
 import { regularJob } from "../../components/updates/lastBackup";
 import { runJob, inParallel } from "../../components/backup/runJobs";
 import { renderSamples } from "../../components/backup/renderJobs";
@@ -105,12 +105,17 @@ async function awaitVolume(watch: Watch, { cronJob, exists }: Data): Promise<voi
 }
 
 /**
- * Backs up these volumes and databases now.
+ * Backs up these volumes and databases now, with all that is restored together with them. Only then
+ * does a restore find a backup of each from this moment.
  *
  * @throws Error with a line for each backup that has failed.
  */
-export async function backUp(context: AppDataContext, items: readonly BackedUp[]): Promise<number> {
-  const { cluster, data } = await deployedIn(context);
+export async function backUp(context: AppDataContext, named: readonly BackedUp[]): Promise<number> {
+  const { cluster, apps, data } = await deployedIn(context);
+  const tags = named.map(({ item }) => item.tag);
+  const users = apps.filter((app) => app.tags.some((tag) => tags.includes(tag)));
+  tags.push(...dataOf(groupOf(users, apps)).map(({ tag }) => tag));
+  const items = backedUpOf(context.config, undefined).filter(({ item }) => tags.includes(item.tag));
   const errors: string[] = [];
   await recordRun({ ...context, kind: "backup", nodes: [] }, async ({ phase }) => {
     const work = async ({ item: { name, tag } }: BackedUp) => {

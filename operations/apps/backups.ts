@@ -38,6 +38,8 @@ export interface Inventory {
     readonly version: string;
     readonly bytes: number | null;
     readonly whole: boolean;
+    /** False if another stack has made it. The jobs of earlier releases do not say. */
+    readonly own?: boolean;
     readonly repository: string;
   }[];
 }
@@ -54,6 +56,8 @@ export interface Backup {
   readonly bytes: number | undefined;
   /** False if files could not be read. */
   readonly isWhole: boolean;
+  /** False if another stack has made it. */
+  readonly isOwn: boolean;
   /** The locations of the repositories. */
   readonly places: readonly string[];
 }
@@ -90,6 +94,7 @@ export function backupsIn({ snapshots }: Inventory, tags: readonly string[]): Ba
       version,
       bytes: bytes ?? undefined,
       isWhole: whole,
+      isOwn: snapshot.own ?? true,
       places: [...new Set([...places, repository])],
     });
   }
@@ -104,36 +109,6 @@ export function refuseUnknownCopy(copy: string): void {
   if (isDay || isBackupId(copy) || copy === "latest") return;
   throw new Error(
     `--copy: ${copy} names no backup: write a day (2026-01-31), a time in UTC (2026-01-31T14:00) or its ID`,
-  );
-}
-
-/**
- * Chooses the backup with an ID, and for each other tag the backup that is nearest in time. A
- * safety copy, made before a restore, is never combined with another backup.
- *
- * @returns a value for restic.sh's `COPY`, by tag. Empty if no backup has the ID.
- * @throws Error if the ID is the start of several.
- */
-export function backupsNear(
-  backups: readonly Backup[],
-  id: string,
-  tags: readonly string[],
-): Map<string, string> {
-  const [named, second] = backups.filter(
-    ({ tag, ids }) => tags.includes(tag) && ids.some((one) => one.startsWith(id)),
-  );
-  if (named === undefined) return new Map();
-  if (second !== undefined)
-    throw new Error(`--copy: ${id} names several backups: write more of the ID`);
-  const distance = ({ time }: Backup) => Math.abs(Date.parse(time) - Date.parse(named.time));
-  const partners = backups
-    .filter(({ reason }) => reason !== "before restore" && named.reason !== "before restore")
-    .sort((one, other) => distance(one) - distance(other));
-  return new Map(
-    tags.flatMap((tag) => {
-      const found = [named, ...partners].find((one) => one.tag === tag);
-      return found ? [[tag, `@${found.sequence}`]] : [];
-    }),
   );
 }
 
@@ -172,7 +147,8 @@ export async function withReader<T>(
   work: (job: ReturnType<typeof namedJob>) => Promise<T>,
   variables: Variables = {},
 ): Promise<T> {
-  const run: typeof work = (job) => withJob(watchOf(context.kubectl), job, () => work(job));
+  const watch = watchOf(context.kubectl, context.clock);
+  const run: typeof work = (job) => withJob(watch, job, () => work(job));
   return dataNamespaces(context.config).length > 0
     ? run(await readerJob(context, action, variables))
     : withOwnReader(context, (template) => run(namedJob(template, action, variables)));
@@ -188,9 +164,9 @@ export function askPlaces(
   action: Action,
   variables?: Variables,
 ): Promise<unknown> {
-  const { kubectl } = context;
+  const { kubectl, clock } = context;
   const answerOf = async ({ metadata: { name, namespace }, spec }: ReturnType<typeof namedJob>) => {
-    await awaitJob(kubectl, namespace, name, spec.activeDeadlineSeconds);
+    await awaitJob(kubectl, namespace, name, spec.activeDeadlineSeconds, undefined, clock);
     // Read the log again: `awaitJob` returns only its end.
     return jsonIn(await kubectl(["logs", `job/${name}`, "--namespace", namespace, "--tail=-1"]));
   };
@@ -248,8 +224,9 @@ const readInventory = async (context: AppDataContext) =>
   (await askPlaces(context, "backups")) as Inventory;
 
 /** The backups of all apps, the newest first. It prints which places cannot be read. */
-export async function listBackups(context: AppDataContext): Promise<Backup[]> {
-  return readableBackups(context, await readInventory(context), []);
+export async function listBackups(context: AppDataContext) {
+  const inventory = await readInventory(context);
+  return { backups: readableBackups(context, inventory, []), isAll: inventory.unread.length === 0 };
 }
 
 /** @param more the tags of apps that the stack file does not back up. */

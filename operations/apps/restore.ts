@@ -32,7 +32,7 @@ import { recoveryKey } from "../lib/pulumi/recoveryKey";
 import { presentServers, runOnHost } from "../lib/ssh/run";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { renderTable } from "../lib/table";
-import { confirmUnless, type typedWord } from "../lib/terminal";
+import { confirmUnless, typedWord } from "../lib/terminal";
 import {
   type AppDataContext,
   type BackedUp,
@@ -42,7 +42,8 @@ import {
   lacksJob,
   withApps,
 } from "./backup";
-import { backupsNear, isBackupId, listBackups, refuseUnknownCopy } from "./backups";
+import { isBackupId, listBackups, refuseUnknownCopy } from "./backups";
+import { chooseById, chooseByTime, describeChoice } from "./moments";
 import { deployedIn, restorerFinishes } from "./whileStopped";
 import { messageOf } from "../lib/messageOf";
 
@@ -62,6 +63,17 @@ interface RestoreChoice {
 
 export interface RestoreAppOptions extends AppDataContext, RestoreChoice {
   readonly confirm: typeof typedWord;
+  /** Asks instead of `confirm` if the backups are not of one moment. Unset: nobody can be asked. */
+  readonly confirmMixture?: typeof typedWord | undefined;
+}
+
+/** The backup that each volume and database of a group of apps gets. */
+interface Chosen {
+  readonly backups: ChosenBackups;
+  /** They are not of one moment. */
+  readonly isMixed?: boolean;
+  /** A newer backup was passed over. */
+  readonly isOlder?: boolean;
 }
 
 const failure = (error: unknown) => failed(messageOf(error).split("\n")[0] ?? "");
@@ -114,37 +126,44 @@ async function restoreArchive(
   return { ...outcome, time: name.replace(archiveName, "$3-$4-$5T$6:$7:$8Z") };
 }
 
-/** The backup that each volume and database of some apps gets. */
+/** Chooses the backups of a group, and prints what the user would not expect of them. */
 async function chooseBackups(
-  options: RestoreAppOptions,
-  apps: readonly App[],
-): Promise<ChosenBackups> {
-  const { app, snapshot = "latest", empty, filled } = options;
-  const all = dataOf(apps).filter(({ tag }) => !filled?.has(tag));
-  if (empty)
-    return new Map(dataOf(apps.filter(({ name }) => name === app)).map((one) => [one, undefined]));
+  { app, snapshot = "latest", empty, filled, print }: RestoreAppOptions,
+  group: readonly App[],
+  list: () => ReturnType<typeof listBackups>,
+): Promise<Chosen> {
+  const all = dataOf(group).filter(({ tag }) => !filled?.has(tag));
+  const each = (data: readonly Data[], copy?: string) => ({
+    backups: new Map(data.map((one) => [one, copy])),
+  });
+  if (empty) return each(dataOf(group.filter(({ name }) => name === app)));
   if (archiveName.test(snapshot)) {
     const isArchived = ({ cronJob }: Data) =>
       snapshot.replace(archiveName, "$1/$2") ===
       `${cronJob.metadata.namespace}/${savedFolder(cronJob)?.claim ?? ""}`;
-    return new Map(all.filter(isArchived).map((one) => [one, snapshot]));
+    return each(all.filter(isArchived), snapshot);
   }
-  const copy = filled ? `${snapshot}+unless-newer` : snapshot;
-  if (!isBackupId(snapshot)) return new Map(all.map((one) => [one, copy]));
-  const backups = await listBackups(options);
-  // An ID restores only the group of apps whose data that backup is of.
-  const found = groupsOf(apps, apps).flatMap((group) => [
-    ...backupsNear(
-      backups,
-      snapshot,
-      dataOf(group).map(({ tag }) => tag),
-    ),
-  ]);
-  return new Map(
-    found.flatMap(([tag, copy]) =>
-      all.flatMap((one) => (one.tag === tag ? [[one, copy] as const] : [])),
-    ),
-  );
+  if (filled) return each(all, `${snapshot}+unless-newer`);
+  const [tags, isId] = [all.map(({ tag }) => tag), isBackupId(snapshot)];
+  if (tags.length === 1 && !isId) return each(all, snapshot);
+  const { backups, isAll } = await list();
+  const choice = (isId ? chooseById : chooseByTime)(backups, snapshot, tags);
+  // An ID restores only the group whose data it is of. Otherwise the Jobs say what is missing.
+  if (choice.backups.length === 0) return each(isId ? [] : all, snapshot);
+  const notice = describeChoice(namesOf(group), tags, choice);
+  if (notice !== "") print(notice);
+  const copies = all.flatMap((one) => {
+    const backup = choice.backups.find(({ tag }) => tag === one.tag);
+    // A place that cannot be read may have a newer one. The Job knows when that is so, and fails then.
+    const isInDoubt = !isAll && !isId && !choice.passedOver.some(({ tag }) => tag === one.tag);
+    if (isInDoubt) return [[one, snapshot] as const];
+    return backup ? [[one, `@${backup.sequence}`] as const] : [];
+  });
+  return {
+    backups: new Map(copies),
+    isMixed: !choice.isOneMoment,
+    isOlder: choice.passedOver.length > 0,
+  };
 }
 
 /**
@@ -218,7 +237,11 @@ export async function restoreAppData(options: RestoreAppOptions): Promise<number
   const lacking = wanted.find(({ tag }) => !data.some((one) => one.tag === tag));
   if (lacking) throw new Error(lacksJob(lacking.name));
   const named = apps.filter((one) => one.tags.length > 0 && (app ?? one.name) === one.name);
-  const chosenBackups = await chooseBackups(options, groupsOf(named, apps).flat());
+  let listed: ReturnType<typeof listBackups> | undefined;
+  const choices: Chosen[] = [];
+  for (const group of groupsOf(named, apps))
+    choices.push(await chooseBackups(options, group, () => (listed ??= listBackups(options))));
+  const chosenBackups = new Map(choices.flatMap(({ backups }) => [...backups]));
   const items = (subset: ChosenBackups) =>
     known.filter(({ item }) => [...subset.keys()].some(({ tag }) => tag === item.tag));
   const names = (subset: readonly BackedUp["item"][]) => subset.map(({ name }) => name).join(", ");
@@ -232,13 +255,15 @@ export async function restoreAppData(options: RestoreAppOptions): Promise<number
   const consequence = empty
     ? `started again without the data of ${what}`
     : `replaced by backup ${snapshot} of ${what}`;
-  if (
-    !(await confirm(
-      `${namesOf(groups.flat())}: stopped, and ${consequence}; what is there now is kept.`,
-      app ?? "all",
-    ))
-  )
-    return 1;
+  const question = `${namesOf(groups.flat())}: stopped, and ${consequence}; what is there now is kept.`;
+  const isMixed = choices.some((one) => one.isMixed);
+  const ask = isMixed ? options.confirmMixture : confirm;
+  if (ask === undefined)
+    throw new Error(
+      "no changes made: to mix these moments, run this without --yes, and answer with the word mix",
+    );
+  if (!(await ask(question, isMixed ? "mix" : (app ?? "all")))) return 1;
+  const isNewest = snapshot === "latest" && !choices.some(({ isOlder }) => isOlder);
   const rows: (readonly [app: string, data: string, Outcome])[] = [];
   const add = (outcomes: ReadonlyMap<string, Outcome> | undefined) => {
     for (const { item } of known) {
@@ -268,7 +293,7 @@ export async function restoreAppData(options: RestoreAppOptions): Promise<number
       const { restoring, undo } = run.stops ?? {};
       const isLeft = Boolean(restoring?.steps.length) || run.error instanceof Unavailable;
       if (restoring?.state !== "replacing" || undo?.isReverted === false || !isLeft) continue;
-      const then = snapshot === "latest" ? "" : ". After that: bramble apps backup";
+      const then = isNewest ? "" : ". After that: bramble apps backup";
       const line = `the restore has not ended: ${restorerFinishes(namesOf(group), run.error)}${then}`;
       for (const [name] of failures) unfinished.set(name, line);
     }
@@ -305,7 +330,7 @@ export async function restoreAppData(options: RestoreAppOptions): Promise<number
   });
   // Back the restored data up. Otherwise the restorer would fill a lost volume from the newest
   // backup, which the user has just rejected.
-  return snapshot === "latest" || filled ? 0 : backUp(options, items(chosenBackups));
+  return isNewest || filled ? 0 : backUp(options, items(chosenBackups));
 }
 
 /** `bramble apps restore`: one app, or all. */
@@ -313,5 +338,9 @@ export function restoreApp(
   options: StackTarget & RestoreChoice & { readonly yes: boolean },
 ): Promise<number> {
   const confirm = confirmUnless(options.yes);
-  return withApps(options, (context) => restoreAppData({ ...options, ...context, confirm }));
+  // With --yes, a script expects no question, and its input may never end.
+  const confirmMixture = options.yes && !process.stdin.isTTY ? undefined : typedWord;
+  return withApps(options, (context) =>
+    restoreAppData({ ...options, ...context, confirm, confirmMixture }),
+  );
 }

@@ -9,6 +9,7 @@ import {
   type App,
   asWriter,
   containersIn,
+  dataOf,
   groupOf,
   namesOf,
   podTemplate,
@@ -184,6 +185,11 @@ export async function rollBackData(
   print(
     `${tagsOf([...chosenBackups.keys()])}: as of ${checkpoint.time.slice(0, 19)}Z; what is there now is kept\n`,
   );
+  const unsaved = dataOf(writers.filter((one) => sharing.includes(one.name))).filter(
+    ({ tag }) => !tags.includes(tag),
+  );
+  if (unsaved.length > 0)
+    print(`${tagsOf(unsaved)}: has no backup from then, and stays as it is\n`);
   for (const key of Object.keys(edits))
     print(`${filesFor(stack, [key], directory)}: ${key} is set back\n`);
   if (!(await confirm(`This stops ${namesOf(group)}.`, name))) return 1;

@@ -394,7 +394,7 @@ list() {
 backups() {
   survey
   jq -c --rawfile unread "$work/unread" '{unread: ($unread | split("\n")[:-1]),
-    snapshots: map({id, tag, of, generation, time, version, bytes, whole, repository})}' "$work/copies"
+    snapshots: map({id, tag, of, generation, time, version, bytes, whole, own, repository})}' "$work/copies"
 }
 
 # Ends five minutes after the last download, since the command that has made the pod may be killed.

@@ -88,13 +88,15 @@ describe("bramble apps backup", () => {
   });
 
   it(
-    "runs the job of all data, or of one app with its database",
+    "runs the job of all data, or of all that is restored with one app",
     from(file, async (stack) => {
-      await backUp(stack, "wiki");
-      assert.deepEqual(stack.cluster.done.splice(0), [
-        "save apps.wiki-data",
-        "save apps.store-data-db",
-      ]);
+      for (const app of ["wiki", "store"]) {
+        await backUp(stack, app);
+        assert.deepEqual(stack.cluster.done.splice(0), [
+          "save apps.wiki-data",
+          "save apps.store-data-db",
+        ]);
+      }
       await backUp(stack);
       assert.equal(stack.cluster.done.length, 4);
     }),
@@ -329,8 +331,64 @@ describe("bramble apps restore", () => {
   it(
     "makes a backup after an older one, so that the rejected data does not come back",
     saved(async (stack) => {
-      await restore(stack, { app: "shop", snapshot: "2026-01-31" });
+      await restore(stack, { app: "shop", snapshot: stack.cluster.time.slice(0, 10) });
       assert.deepEqual(stack.cluster.done.slice(-2), ["save postgres-shop", "save apps.shop-data"]);
+    }),
+  );
+
+  /** A later backup that only the database has got. */
+  async function saveDatabase(stack: FakeStack, hoursLater = 0) {
+    const { cluster } = stack;
+    const moment = newest(stack);
+    cluster.change(tags, { writes: [...cluster.contentOf("postgres-shop").writes, 0] });
+    cluster.failing = /^save apps/;
+    await backUp(stack, "shop");
+    cluster.failing = /^$/;
+    const last = cluster.backups.pop() ?? assert.fail();
+    const time = new Date(cluster.now + hoursLater * 3_600_000).toISOString();
+    cluster.backups.push({ ...last, time });
+    return moment;
+  }
+
+  it(
+    "takes the last moment at which all data was backed up, and makes that the newest backup",
+    saved(async (stack) => {
+      const moment = await saveDatabase(stack);
+      const { error, said } = await restore(stack, { app: "shop" });
+      assert.deepEqual([error, contents(stack), newest(stack)], ["", moment, moment]);
+      assert.match(said, /the backup of database shop from \S+ is passed over.*: --copy \w{8}\n/);
+    }),
+  );
+
+  it(
+    "mixes two moments only after a question that --yes does not answer",
+    saved(async (stack) => {
+      await saveDatabase(stack, 72);
+      stack.cluster.change(tags, { writes: [] });
+      const { error, said } = await restore(stack, {});
+      assert.match(said, /^shop, worker: these backups are not of one moment.*: --copy \S+Z\n/);
+      assert.match(error, /^no changes made: .* without --yes, and answer with the word mix$/);
+      await restore(stack, { confirmMixture: () => Promise.resolve(false) });
+      assert.deepEqual(contents(stack), [[], []]);
+      assert.ok(!stack.cluster.done.some((one) => one.startsWith("restore")));
+      assert.equal((await restore(stack, { confirmMixture: agreed })).error, "");
+      assert.deepEqual(contents(stack), newest(stack));
+    }),
+  );
+
+  it(
+    "does not take data for unsaved while a place of the backups cannot be read",
+    saved(async (stack) => {
+      const { cluster } = stack;
+      const at = cluster.backups.findIndex(({ tag }) => tag === "apps.shop-data");
+      cluster.backups.splice(at, 1);
+      cluster.unreadPlaces = ["nas: it cannot be read"];
+      const wish = { app: "shop", confirmMixture: agreed };
+      assert.equal((await restore(stack, wish)).error, "not restored: shop");
+      cluster.unreadPlaces = [];
+      const { error, said } = await restore(stack, { app: "shop" });
+      assert.match(error, /^no changes made/);
+      assert.match(said, /volume shop-data: stays as it is/);
     }),
   );
 
@@ -356,7 +414,12 @@ describe("bramble apps restore", () => {
         assert.deepEqual(process.writes, []);
       }
       const { process } = await restore(stack, { confirm: () => Promise.resolve(false) });
-      assert.deepEqual(process.writes, []);
+      // The one Job only reads the list of backups.
+      const [, name = ""] = /jobs\/(backups-backups-\w+)/.exec(process.writes.join()) ?? [];
+      assert.deepEqual(process.writes, [
+        "POST /apis/batch/v1/namespaces/postgres/jobs",
+        `DELETE /apis/batch/v1/namespaces/postgres/jobs/${name}?propagationPolicy=Background`,
+      ]);
     }),
   );
 });

@@ -210,8 +210,10 @@ export class FakeApi {
       sleptSeconds: 0,
       tell,
       clock,
-      kubectl: async ([verb = "", raw, path = ""], input) => {
+      kubectl: async ([verb = "", raw, path = "", , namespace = ""], input) => {
         if (verb === "logs") return this.logs.get(raw ?? "") ?? "";
+        if (verb === "get" && raw === "cronjob")
+          return (await send(`/apis/batch/v1/namespaces/${namespace}/cronjobs/${path}`)) ?? "";
         const method = { get: "GET", create: "POST", replace: "PUT", delete: "DELETE" }[verb];
         if (raw !== "--raw" || method === undefined)
           throw new Error(`kubectl ${verb} ${raw ?? ""} is not faked`);

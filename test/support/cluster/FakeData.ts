@@ -1,6 +1,7 @@
 import { tagOf } from "../../../components/backup/restorer/jobs.ts";
 import type { PodSpec } from "../../../components/cluster/kinds.ts";
 import { stoppedIn } from "../../../components/backup/restorer/stopped.ts";
+import type { Inventory } from "../../../operations/apps/backups";
 import { FakeApi, type Stored } from "./FakeApi";
 import { type Pod, tagsOf, variable } from "./pods";
 import { Writes } from "./Writes";
@@ -50,6 +51,8 @@ export class FakeData extends FakeApi {
   readonly stopped = new Set<string>();
   /** Backup jobs for which `<action> <tag>` matches fail. */
   failing = /^$/;
+  /** What the list of backups says of the places that do not answer. */
+  unreadPlaces: string[] = [];
   /** The tag of a volume with a file that its jobs cannot read. */
   unreadable: string | undefined;
   /** `<action> <tag>` of each backup job, and `before <image>`, as they ended. */
@@ -92,6 +95,7 @@ export class FakeData extends FakeApi {
   backupJob(pod: Pod, age: number): Exit | undefined {
     const tag = tagOf(pod.spec as PodSpec) ?? `postgres-${variable(pod, "DATABASE") ?? ""}`;
     const action = variable(pod, "ACTION") ?? "";
+    if (action === "backups") return this.listBackups(pod);
     const isDraft = action === "checkpoint" && !variable(pod, "KEEPER");
     const name = `${isDraft ? "draft" : action} ${tag}`;
     const found = action === "restore" ? this.backupOf(tag, variable(pod, "COPY")) : undefined;
@@ -104,6 +108,27 @@ export class FakeData extends FakeApi {
     if (action === "restore") return [1, "it has no backup"];
     if (action === "create" || action === "emptied") return [0, '{"result":"unchanged"}'];
     return this.save(tag, action, isDraft);
+  }
+
+  private listBackups({ metadata }: Pod): Exit {
+    const endings: Record<string, string> = {
+      checkpoint: "-before-update",
+      safety: "-before-restore",
+    };
+    const snapshots = this.backups.map(({ tag, generation, reason, time }) => ({
+      id: generation.toString(16).padStart(8, "0"),
+      tag: tag + (endings[reason] ?? ""),
+      of: reason === "safety" ? `${tag}-before-restore` : tag,
+      generation,
+      time: `${time.slice(0, 19)}Z`,
+      version: "",
+      bytes: null,
+      whole: true,
+      repository: "nas",
+    }));
+    const inventory: Inventory = { unread: this.unreadPlaces, snapshots };
+    this.logs.set(`job/${metadata.labels?.["job-name"] ?? ""}`, JSON.stringify(inventory));
+    return [0];
   }
 
   /** Runs before a backup that counts reads its data, and after a restore. */

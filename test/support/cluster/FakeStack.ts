@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { mock } from "node:test";
 import { type ResourceHook, secret } from "@pulumi/pulumi";
 import { parse, stringify } from "yaml";
 import { ChangeGuard } from "../../../components/updates/ChangeGuard";
@@ -198,6 +199,8 @@ export class FakeStack {
         { aliasDuplicateObjects: false },
       ),
     );
+    // The progress of a command's own Jobs goes to standard error.
+    const progress = mock.method(console, "error", () => undefined);
     const ended = await this.during(({ kubectl, clock, tell }) => {
       const workload = {
         ...cluster.get("deployments", "apps", app),
@@ -219,7 +222,9 @@ export class FakeStack {
         cluster: [],
         namespace: "apps",
       });
-    }, trouble);
+    }, trouble).finally(() => {
+      progress.mock.restore();
+    });
     const written = parse(readFileSync(path, "utf8")) as { config: Sections };
     this.file = { ...this.file, apps: written.config["bramble:apps"] };
     return ended;

@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
 import { stoppedIn } from "../../../components/backup/restorer/stopped.ts";
+import type { RunningApp } from "../../../operations/apps/findApp";
+import { labelOfTag } from "../../../operations/apps/removed/tags";
+import type { Backup } from "./FakeData";
 import { restoreAppData } from "../../../operations/apps/restore";
 import { rollBackData } from "../../../operations/apps/rollbackData";
 import { withFolder } from "../folders";
@@ -54,17 +57,27 @@ export class Model {
     return ended;
   }
 
-  /** `apps restore shop`, which gives up the writes since the newest backup. */
+  /** `apps restore shop`, which gives up the writes since the newest backup, or the one that it names. */
   async restore(trouble?: Trouble): Promise<Ended> {
     const { cluster, stack } = this;
+    let said = "";
     const confirm = () => {
-      for (const tag of cluster.data.keys()) cluster.requested.add(cluster.newest(tag));
+      for (const tag of cluster.data.keys()) {
+        const [, time] = new RegExp(`${labelOfTag(tag)}: as of (\\S+)Z`).exec(said) ?? [];
+        const isNamed = (one: Backup) =>
+          one.tag === tag && one.reason !== "safety" && one.time.startsWith(time ?? "");
+        cluster.requested.add(cluster.backups.findLast(isNamed));
+      }
       return Promise.resolve(true);
     };
-    return this.read(
-      "restore",
-      await stack.command("shop", (app) => restoreAppData({ ...app, confirm }), trouble),
-    );
+    const work = (app: RunningApp) => {
+      const print = (text: string) => {
+        said += text;
+        app.print(text);
+      };
+      return restoreAppData({ ...app, print, confirm, confirmMixture: confirm });
+    };
+    return this.read("restore", await stack.command("shop", work, trouble));
   }
 
   /** `apps rollback shop --data`, which gives up the writes since the time that it prints. */

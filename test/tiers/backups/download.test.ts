@@ -99,7 +99,7 @@ describe("the commands that read backups", () => {
       checkpoint(bench, ":", { APP_VERSION: "1.3-rc_1" });
       bench.succeeds("safety");
       bench.succeeds("emptied");
-      const backups = await listBackups(context);
+      const { backups } = await listBackups(context);
       assert.deepEqual(
         backups.map(({ reason, version, places, bytes = 0 }) => [
           reason,
@@ -115,7 +115,7 @@ describe("the commands that read backups", () => {
         ],
       );
       bench.away("a");
-      assert.equal((await listBackups(context)).length, 4);
+      assert.equal((await listBackups(context)).backups.length, 4);
       assert.match(printed.join(), /it cannot be read/);
     }),
   );
@@ -142,7 +142,7 @@ describe("the commands that read backups", () => {
         "head -c 3M /dev/urandom >photos/large; ln -s nowhere link; echo stale >db/app.db-journal; chmod 555 photos",
       );
       savedDatabase(bench, "first");
-      const copy = (await listBackups(context))[0]?.ids[0]?.slice(0, 8) ?? "";
+      const copy = (await listBackups(context)).backups[0]?.ids[0]?.slice(0, 8) ?? "";
       savedDatabase(bench, "second", "1 day");
       bench.sh("mkdir -m 755 out");
       calls.length = 0;
