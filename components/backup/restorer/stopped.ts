@@ -141,7 +141,7 @@ export function starter(api: Api, home: string): (seen: Seen, now: number) => Pr
       data,
     });
 
-  /** @returns whether the step has failed and stays the next one. */
+  /** @returns whether the step has failed, and has to wait before its next try. */
   async function work(seen: Seen, key: string, record: Stopped, now: Restoring, step: Step) {
     const { namespace, cronJob: name } = step;
     const find = <T extends Job | CronJob>(all: readonly T[], wanted: string) =>
@@ -179,7 +179,8 @@ export function starter(api: Api, home: string): (seen: Seen, now: number) => Pr
     collected.add(uid);
     const options = { propagationPolicy: "Background", preconditions: { uid } };
     await api(pathOf("jobs", namespace, job.metadata.name), "DELETE", options);
-    return isIt && next.problem !== undefined;
+    // A first cut is no sign of a fault that lasts. A second may be the Job's own doing, as without memory.
+    return isIt && next.problem !== undefined && (!isLost || now.problem !== undefined);
   }
 
   async function start(seen: Seen, key: string, record: Stopped): Promise<void> {

@@ -118,6 +118,33 @@ for (const [name, cut] of Object.entries(cuts))
     );
   });
 
+describe("a Job of the restorer that a power cut has ended", () => {
+  it(
+    "is tried again at once, and after a pause if it is cut off again",
+    updated(async (stack) => {
+      const { cluster } = stack;
+      cluster.jobSeconds.set("restore apps.shop-data", 20);
+      cutRestore(stack, cuts.kill);
+      await rollBack(stack);
+      const job = () => cluster.get("jobs", "apps", "restore-shop-data")?.metadata.uid;
+      const pauses: number[] = [];
+      while (pauses.length < 2) {
+        await cluster.run(() => job() !== undefined, 300);
+        const cut = job();
+        await cluster.run(() => false, 5);
+        cluster.cutPower(40);
+        await cluster.run(() => job() !== cut, 300);
+        const collected = cluster.second;
+        await cluster.run(() => job() !== undefined, 300);
+        pauses.push(Math.round((cluster.second - collected) / 60));
+      }
+      assert.deepEqual(pauses, [0, 1]);
+      await stack.settle();
+      assert.deepEqual(cluster.serving("shop"), ["acme/shop:1 1"]);
+    }),
+  );
+});
+
 describe("a rollback whose data cannot be restored", () => {
   it(
     "keeps the new version in the stack file, and its checkpoint",
