@@ -66,7 +66,7 @@ export async function lacksFiles(api: Api, configMap: Named): Promise<boolean> {
  * What a run does to an app.
  *
  * - `added`: the cluster does not have it.
- * - `version`: it gets another image, command, variable, file or secret, or loses a volume.
+ * - `version`: it gets another image, command, variable, file or secret, or other volumes.
  * - `pod`: it gets other limits, probes or the like, or was stopped.
  * - `removed`: it is deleted at the end of the run.
  * - `none`: its pod stays as it is.

@@ -46,7 +46,7 @@ export interface Plan {
   readonly whyNoBackup: string | undefined;
 }
 
-/** Whether a step migrates the app's data, gives it another version, or takes a volume away. */
+/** Whether a step migrates the app's data, or gives it another version or other volumes. */
 export const isNewVersion = ({ step, template, live }: Found): boolean =>
   step.part === "before" || needsBackup(template, podTemplate(live));
 

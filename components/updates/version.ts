@@ -81,15 +81,18 @@ export function differs(
 }
 
 /**
- * Whether a step to the `wanted` template needs a backup first: it brings another version, or takes
- * away a volume whose last writes would otherwise be in no backup.
+ * Whether a step to the `wanted` template needs a backup first: it brings another version, or other
+ * volumes. The last writes to one that leaves would otherwise be in no backup, and one that comes back
+ * would have none from the same moment as the app's other data.
  */
 export function needsBackup(wanted: Template, live: Template): boolean {
-  const kept = storageOf(wanted).folders.map(({ claim }) => claim);
-  return (
-    differs(wanted, live) ||
-    storageOf(live).folders.some(({ claim, readOnly }) => !readOnly && !kept.includes(claim))
-  );
+  const writesMore = (one: Template, other: Template) => {
+    const known = storageOf(other).folders.map(({ claim }) => claim);
+    return storageOf(one).folders.some(
+      ({ claim, readOnly }) => !readOnly && !known.includes(claim),
+    );
+  };
+  return differs(wanted, live) || writesMore(live, wanted) || writesMore(wanted, live);
 }
 
 export const imageOf = ({ template }: Pick<Version, "template">): string =>

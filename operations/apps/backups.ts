@@ -18,7 +18,7 @@ import { guardedStack } from "../../components/workloads/declaredApps";
 import { nearest } from "../../config/problems/problems";
 import { dataTagOf, readOwners, relationOf } from "./removed/owners";
 import { withData, withOwnReader } from "./removed/ownReader";
-import { labelOfTag, nameOfTag } from "./removed/tags";
+import { labelOfTag, nameOfTag, withoutReason } from "./removed/tags";
 
 /**
  * The restic snapshots at all places, as `backups` in components/backup/container/restic.sh prints
@@ -244,13 +244,30 @@ export function sizeOf(bytes: number | undefined): string {
   return `${(bytes / 1024 ** power).toFixed(power && 1)} ${["B", "KiB", "MiB", "GiB", "TiB"][power] ?? ""}`;
 }
 
+/** The tags of the data that has backups, and that the stack file no longer gives its app. */
+async function givenUpTags(context: AppDataContext, { snapshots }: Inventory, app: string) {
+  const present = tagsOf(context.config);
+  const others = snapshots.filter(({ tag }) =>
+    [tag, withoutReason(tag)].every((one) => !present.includes(one)),
+  );
+  // Pulumi's history takes seconds to read.
+  if (others.length === 0) return [];
+  const owners = await readOwners(context);
+  return [...new Set(others.map(({ tag }) => dataTagOf(owners, tag)))].filter((tag) =>
+    ["owner", "likely"].includes(relationOf(owners, app, tag) ?? ""),
+  );
+}
+
 /** Prints the table of an app's backups, or of all. */
 export async function printBackups(context: AppDataContext, app: string | undefined) {
   const { config, print } = context;
   const isRemoved = app !== undefined && !isBackedUp(config, app);
   const items = isRemoved ? [] : backedUpOf(config, app).map(({ item }) => item);
   const inventory = await readInventory(context);
-  const tags = isRemoved ? await leftTags(context, inventory, app) : items.map(({ tag }) => tag);
+  const givenUp = app === undefined || isRemoved ? [] : await givenUpTags(context, inventory, app);
+  const tags = isRemoved
+    ? await leftTags(context, inventory, app)
+    : [...items.map(({ tag }) => tag), ...givenUp];
   const rows = readableBackups(context, inventory, tags).flatMap((backup) => {
     if (!tags.includes(backup.tag)) return [];
     const row = [
@@ -271,6 +288,10 @@ export async function printBackups(context: AppDataContext, app: string | undefi
   const header = ["APP", "DATA", "ID", "TIME", "REASON", "VERSION", "SIZE", "PLACES"];
   const none = "no backups found: make one with bramble apps backup\n";
   print(rows.length > 0 ? renderTable([header, ...rows]) : none);
+  for (const tag of givenUp)
+    print(
+      `The ${labelOfTag(tag)} gets no more backups, and is not restored with ${app ?? ""}. To download it: bramble apps restore ${nameOfTag(tag)} --to <folder>\n`,
+    );
   return 0;
 }
 

@@ -123,6 +123,7 @@ export const claims: Readonly<Record<string, string>> = {
   "operations/apps/media/": "media library commands",
   "operations/apps/migrate/": "migration imports",
   "operations/apps/migrate/folder/": "chores folder",
+  "operations/apps/moments": restores,
   "operations/apps/promot": "staging",
   "operations/apps/receiveFromPod": restores,
   "operations/apps/removed/": "chores every-lifetime removed",

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { from, shop } from "../../support/cluster/FakeStack";
+import { from, shop, tags } from "../../support/cluster/FakeStack";
 
 const size = "1Gi";
 const both = { apps: { shop: shop("1", { volumes: { "/data": { size }, "/photos": { size } } }) } };
@@ -20,6 +20,17 @@ describe("a volume that is taken out of an app", () => {
         assert.deepEqual(cluster.newest(tag)?.writes, writes);
       }),
     );
+
+  it(
+    "is backed up with the app's other data in the run that puts it back",
+    from(both, async (stack) => {
+      await stack.up({ apps: { shop: shop("1") } });
+      const earlier = stack.cluster.backups.length;
+      assert.equal((await stack.up(both)).error, "");
+      const saved = stack.cluster.backups.slice(earlier).map((one) => one.tag);
+      assert.deepEqual(saved.sort(), [...tags, tag].sort());
+    }),
+  );
 
   it(
     "stays in the app if that backup fails",

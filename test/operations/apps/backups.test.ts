@@ -1,4 +1,7 @@
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { withFolder } from "../../support/folders";
 import { renderVerify } from "../../../components/backup/renderJobs";
 import { configSchema } from "../../../config/schema";
 import { backupsIn, type Inventory, printBackups } from "../../../operations/apps/backups";
@@ -42,28 +45,44 @@ const inventory: Inventory = {
   ],
 };
 
+async function backupsOfNotes(found: Inventory): Promise<string> {
+  const config = configSchema.parse({
+    ...ownCluster,
+    apps: {
+      notes: { image: "acme/notes:1", volumes: { "/data": { size: "1Gi" } }, uses: ["postgres"] },
+    },
+    ops: { appBackups: { nfs: { server: "nas.lan", path: "/copies" } } },
+  });
+  const answers: Record<string, unknown> = {
+    "get cronjob": dataNamespaces(config).map(renderVerify)[0],
+    "get --raw": { metadata: {}, status: { conditions: [{ type: "Complete", status: "True" }] } },
+  };
+  const kubectl: Kubectl = (args) =>
+    Promise.resolve(
+      args[0] === "logs"
+        ? `a warning of ssh\n${JSON.stringify(found)}\n`
+        : JSON.stringify(answers[args.slice(0, 2).join(" ")] ?? {}),
+    );
+  let printed = "";
+  const print = (text: string) => void (printed += text);
+  // Pulumi's history has an update in which the app had one more volume.
+  const volumes = { "/data": { size: "1Gi" }, "/photos": { size: "1Gi" } };
+  const value = JSON.stringify({ notes: { image: "acme/notes:1", volumes } });
+  const history = JSON.stringify([{ config: { "bramble:apps": { value } } }]);
+  await withFolder(async (directory) => {
+    const engine = join(directory, "pulumi");
+    writeFileSync(engine, `#!/bin/sh\necho '${history}'\n`, { mode: 0o755 });
+    process.env["BRAMBLE_ENGINE"] = engine;
+    await printBackups({ stack: "home", directory, config, kubectl, print }, "notes").finally(
+      () => delete process.env["BRAMBLE_ENGINE"],
+    );
+  });
+  return printed;
+}
+
 describe("bramble apps backups", () => {
   it("prints each backup of an app once, the newest first, with the names of its places", async () => {
-    const config = configSchema.parse({
-      ...ownCluster,
-      apps: {
-        notes: { image: "acme/notes:1", volumes: { "/data": { size: "1Gi" } }, uses: ["postgres"] },
-      },
-      ops: { appBackups: { nfs: { server: "nas.lan", path: "/copies" } } },
-    });
-    const answers: Record<string, unknown> = {
-      "get cronjob": dataNamespaces(config).map(renderVerify)[0],
-      "get --raw": { metadata: {}, status: { conditions: [{ type: "Complete", status: "True" }] } },
-    };
-    const kubectl: Kubectl = (args) =>
-      Promise.resolve(
-        args[0] === "logs"
-          ? `a warning of ssh\n${JSON.stringify(inventory)}\n`
-          : JSON.stringify(answers[args.slice(0, 2).join(" ")] ?? {}),
-      );
-    let printed = "";
-    const print = (text: string) => void (printed += text);
-    await printBackups({ stack: "home", directory: ".", config, kubectl, print }, "notes");
+    const printed = await backupsOfNotes(inventory);
     assert.equal(
       printed,
       `nas.lan:/copies: it cannot be read: no route
@@ -75,6 +94,14 @@ notes  database notes     eeee   2026-01-31T12:00:00Z  regular, incomplete  -   
 notes  database notes     cccc   2026-01-31T11:00:00Z  before restore       -        -        pi-2
 notes  volume notes-data  aaaa1  2026-01-31T10:00:00Z  regular              1.2      5.0 MiB  old.lan:/b, pi-2
 `,
+    );
+  });
+
+  it("also lists those of a volume that was taken out of the app, and says how to get them", async () => {
+    const snapshots = [snapshot("1234", "apps.notes-photos-before-update", 10)];
+    assert.match(
+      await backupsOfNotes({ unread: [], snapshots }),
+      /volume notes-photos +1234 .* before update[^]*bramble apps restore notes-photos --to /,
     );
   });
 
