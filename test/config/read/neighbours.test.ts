@@ -10,12 +10,12 @@ const including = (more = "") => `config:\n  bramble:include: [shared.yaml]\n${m
 const files = {
   "shared.yaml": "storage: { nfs: { server: nas.lan, path: /export } }\n",
   "Pulumi.production.yaml": including(),
-  "Pulumi.broken.yaml": "config: [",
+  "Pulumi.local.yaml": "config:\n  bramble:hosts: [{ nmae: pi-1 }]\n",
 };
 
 describe("two stacks of a folder", () => {
-  const refusals = (staging: string) =>
-    withFiles({ ...files, "Pulumi.staging.yaml": staging }, (folder) =>
+  const refusals = (staging: string, more = {}) =>
+    withFiles({ ...files, ...more, "Pulumi.staging.yaml": staging }, (folder) =>
       sharedExportProblems(readStackConfig("staging", folder), "staging", folder).map(problemLine),
     );
 
@@ -26,6 +26,14 @@ describe("two stacks of a folder", () => {
       ]);
     for (const nfs of ["{ path: /export/staging }", "{ server: other.lan }"])
       assert.deepEqual(await refusals(including(`  bramble:storage: { nfs: ${nfs} }\n`)), []);
+  });
+
+  it("are also refused if the other has a mistake, unless it is seen to have another export", async () => {
+    const beside = async (production: string) =>
+      (await refusals(including(), { "Pulumi.production.yaml": production })).join();
+    assert.match(await beside(including("  bramble:k3s: { typo: 1 }\n")), /production has nas/);
+    for (const text of ["config: [", including("  bramble:storage: { nfs: { typo: 1 } }\n")])
+      assert.match(await beside(text), /production may have nas.lan:\/export too, but its files/);
   });
 
   for (const subnet of ["192.168.1.0/24", "192.168.1.0/26"])
