@@ -15,6 +15,12 @@ export function kindOfImage(image: string): ServerKind | undefined {
   return name === "redis" ? undefined : name;
 }
 
+/**
+ * Whether the dump of its kind is known not to suit an image. That of TimescaleDB loads only with
+ * steps of its own, and the others start their server in their own way.
+ */
+export const needsOwnDump = (image: string): boolean => /bitnami|linuxserver|timescale/.test(image);
+
 /** The official images, also from a mirror, and those that are known to be built on them. */
 const official =
   /^(docker\.io\/)?((arm64v8|amd64)\/)?\w+$|(^|\/)(library\/\w+|postgis|pgvector|pgvecto-rs|vchord-postgres|immich-app\/postgres|timescale\/timescaledb)$/;

@@ -9,8 +9,14 @@ import { problem, type Problem, type Problems } from "../problems/problems";
 const serverPath = String.raw`(\S*/)?(${processesOf(databaseServers)})`;
 const serverProgram = new RegExp(`^${serverPath}$`);
 
+/** What decides how a container starts its server. */
+export interface Start extends Pick<ContainerConfig, "image" | "environment"> {
+  readonly command?: readonly string[] | undefined;
+  readonly args?: readonly string[] | undefined;
+}
+
 /** The options that a container passes to its server; none if its own script starts the server. */
-export function serverOptions({ command = [], args = [] }: ContainerConfig): string[] {
+export function serverOptions({ command = [], args = [] }: Start): string[] {
   const words = [...command, ...args];
   if (words[0]?.startsWith("-")) return words;
   const at = words.findIndex((word) => serverProgram.test(word));
@@ -33,25 +39,38 @@ export const isClient = (container: ContainerConfig) =>
     otherProgram(container) ?? "",
   );
 
-const option = (container: ContainerConfig, names: string) =>
+const option = (container: Start, names: string) =>
   new RegExp(`(?:^|\n)(?:${names})[=\n](.+)`).exec(serverOptions(container).join("\n"))?.[1];
 
 /** The data folder that a container names for its server. */
-export const givenFolder = (container: ContainerConfig, kind: ServerKind): string | undefined =>
+export const givenFolder = (container: Start, kind: ServerKind): string | undefined =>
   kind === "postgres"
     ? variablesOf(container.environment)["PGDATA"]
     : option(container, "--datadir|--dbpath");
 
-function dataFolder(
-  container: ContainerConfig,
-  dump: Exclude<ContainerConfig["dump"], false | undefined>,
-) {
+type Dump = Exclude<ContainerConfig["dump"], false | undefined>;
+
+type Server = Start & { readonly volumes: object };
+
+function dataFolder(container: Server, dump: Dump) {
   if (typeof dump !== "string") return dump.folder;
   // From PostgreSQL 18 on, the path of the data folder contains the major version.
   const versioned = Object.keys(container.volumes).find(
     (one) => dump === "postgres" && /^\/var\/lib\/postgresql\/\d/.test(one),
   );
   return givenFolder(container, dump) ?? versioned ?? databaseServers[dump].folder;
+}
+
+/** The folder that a dump is of, and the mount path of the volume that holds it. */
+export function dumpedFolder(container: Server, dump: Dump) {
+  const folder = posix.resolve("/", dataFolder(container, dump));
+  // dump.sh reads PostgreSQL's data folder from the image. Here, only the image's tag can tell it.
+  const [layout, other] =
+    dump === "postgres" && !givenFolder(container, dump) ? layoutsOf(container.image) : [];
+  return {
+    folder,
+    mountPath: folderOf(container, `${layout && !other ? layout.folder : folder}/`),
+  };
 }
 
 function serverPort(
@@ -69,12 +88,7 @@ export function dumpsOf(app: string, row: OwnAppConfig) {
   return containersOf(row).flatMap(([sidecar, container]) => {
     const { dump } = container;
     if (!dump) return [];
-    const folder = posix.resolve("/", dataFolder(container, dump));
-    // dump.sh reads PostgreSQL's data folder from the image. Here, only the image's tag can tell
-    // it.
-    const [layout, other] =
-      dump === "postgres" && !givenFolder(container, dump) ? layoutsOf(container.image) : [];
-    const mountPath = folderOf(container, `${layout && !other ? layout.folder : folder}/`);
+    const { folder, mountPath } = dumpedFolder(container, dump);
     const mount = mountsOf(app, row).find(
       (one) => one.sidecar === sidecar && one.mountPath === mountPath,
     );
@@ -91,15 +105,19 @@ export function dumpsOf(app: string, row: OwnAppConfig) {
 export const allDumps = (apps: Apps) =>
   Object.entries(apps).flatMap(([app, row]) => dumpsOf(app, row));
 
-/** With a random password for root, only the user that the image has created can log in. */
-function hasNoLogin(container: ContainerConfig): boolean {
+/** Whether the stack file gives MariaDB or MySQL neither root's password nor a user of its own. */
+function hasNoLogin(container: ContainerConfig, { patch }: OwnAppConfig): boolean {
   const names = Object.keys({
     ...variablesOf(container.environment),
     ...secretVariables(container),
   });
   const has = (end: string) =>
     names.some((name) => new RegExp(`^(MARIADB|MYSQL)_(${end})(_FILE)?$`).test(name));
-  return has("RANDOM_ROOT_PASSWORD") && !has("USER|ROOT_PASSWORD");
+  if (has("USER|ROOT_PASSWORD")) return false;
+  // The owner's own image, or a patch, may set variables that are not seen here.
+  const isAllSeen =
+    layoutsOf(container.image).length > 0 && !/"env(From)?":/.test(JSON.stringify(patch ?? {}));
+  return has("RANDOM_ROOT_PASSWORD") || (isAllSeen && !has("ALLOW_EMPTY(_ROOT)?_PASSWORD"));
 }
 
 /** A server gets its `dump` by default, so the owner may never have written that key. */
@@ -116,7 +134,7 @@ const impossible = (path: string, message: string): Problem => ({
  * dump is not checked.
  */
 export function* dumpProblems(
-  { apps }: { readonly apps: Apps },
+  { apps, ops }: { readonly apps: Apps; readonly ops?: { appBackups: { enabled: boolean } } },
   reported: readonly string[] = [],
 ): Problems {
   const dumpOfClaim = new Map<string, string>();
@@ -150,6 +168,9 @@ export function* dumpProblems(
         path,
         `needs ${at} in a writable volume that is backed up: add { ${at}: { size: 5Gi } } to \`volumes\`, or write \`dump: false\``,
       );
+    } else if (ops?.appBackups.enabled === false) {
+      // No dump is made then. The key only tells the server's port and its place among the apps.
+      continue;
     } else if (first !== undefined)
       yield impossible(path, `shares the volume ${claim} with ${first}: give each server its own`);
     else if (row.replicas !== 1 || (row.schedule ?? row.canary) !== undefined)
@@ -157,10 +178,10 @@ export function* dumpProblems(
         path,
         "is for one server that runs all the time: remove `schedule`, `replicas` and `canary`",
       );
-    else if (isPreset && hasNoLogin(container))
+    else if ((dump === "mariadb" || dump === "mysql") && hasNoLogin(container, row))
       yield impossible(
         path,
-        "cannot log in, because root's password is random: give the container that password, or its own user with a password",
+        `cannot log in: give the container root's password as ${dump.toUpperCase()}_ROOT_PASSWORD in \`secrets\`, or its own user with a password`,
       );
   }
 }

@@ -1,9 +1,16 @@
 // Rules for apps that are database servers: their data must be in a volume, and their dump must load.
 import { posix } from "node:path";
 import { type ContainerConfig, idsOf } from "./container";
-import { dumpProblems, givenFolder } from "./dumps";
+import { dumpedFolder, dumpProblems, givenFolder, otherProgram } from "./dumps";
+import { containerPath, containersOf } from "./schema";
 import { dataMountOf, isWithin, serversIn } from "./servers";
-import { kindOfImage, type Layout, layoutsOf, type ServerKind } from "./databaseImages";
+import {
+  kindOfImage,
+  type Layout,
+  layoutsOf,
+  needsOwnDump,
+  type ServerKind,
+} from "./databaseImages";
 import { manualPage } from "../problems/manual";
 import { problem, type Problems } from "../problems/problems";
 import type { Config } from "../schema";
@@ -80,6 +87,33 @@ function* volumeProblems(apps: Config["apps"]): Problems {
   }
 }
 
+/** Refuses the servers that get no dump by default, until the owner has chosen how they are saved. */
+function* undecidedDumps({ apps }: Config): Problems {
+  const known = serversIn(apps).map(({ container }) => container);
+  for (const [app, row] of Object.entries(apps))
+    for (const [sidecar, container] of containersOf(row)) {
+      const { image, dump, volumes } = container;
+      const kind = kindOfImage(image);
+      if (kind === undefined || dump !== undefined || otherProgram(container)) continue;
+      // The volume that has the data is known only for some images. Of the others, any may have it.
+      const { folder, mountPath = "" } = dumpedFolder(container, kind);
+      const holders = known.includes(container) ? [volumes[mountPath]] : Object.values(volumes);
+      if (!holders.some((one) => one?.size !== undefined && one.backup && !one.readOnly)) continue;
+      const path = `${containerPath(app, sidecar)}.dump`;
+      const keys = path.split(".");
+      const files = { effect: "back up its files while it runs", keys, value: false };
+      const fits = !needsOwnDump(image) && volumes[mountPath] !== undefined;
+      const fix = fits
+        ? `\`dump: ${kind}\` if it works like the official image, with its data in ${folder}`
+        : `a \`dump\` with commands of your own (${manualPage("apps/storage.md#a-database-server-as-an-app")})`;
+      yield {
+        path,
+        message: `is not set, and copies of the files that ${image} is writing may not restore: write ${fix}, or \`dump: false\` to keep such copies`,
+        choices: fits ? [{ effect: "back up a dump", keys, value: kind }, files] : [files],
+      };
+    }
+}
+
 /** Settings with which a database server would lose its data, or could not start. */
 export function* serverProblems(config: Config): Problems {
   const found = [...volumeProblems(config.apps)];
@@ -88,4 +122,5 @@ export function* serverProblems(config: Config): Problems {
     config,
     found.map(({ path }) => path),
   );
+  if (config.ops.appBackups.enabled && found.length === 0) yield* undecidedDumps(config);
 }

@@ -1,7 +1,7 @@
 // Finds the apps' containers that are database servers, and the volumes that hold their data.
 import { posix } from "node:path";
 import { type ContainerConfig, secretVariables } from "./container";
-import { kindOfImage, type Layout, layoutsOf } from "./databaseImages";
+import { kindOfImage, type Layout, layoutsOf, needsOwnDump } from "./databaseImages";
 import { givenFolder, isClient, otherProgram, serverOptions } from "./dumps";
 import { type Apps, containerPath, containersOf } from "./schema";
 import { folderOf } from "./volumes";
@@ -53,9 +53,7 @@ export function withDumps(given: Apps): Apps {
   for (const { container, kind, layouts } of serversIn(apps)) {
     const dataMount = layouts.map((one) => dataMountOf(container, one)).find(Boolean);
     const { size, backup } = container.volumes[dataMount ?? ""] ?? {};
-    // A dump of TimescaleDB loads only with steps of its own.
-    const loads = !container.image.includes("timescale");
-    if (size !== undefined && backup && loads) container.dump ??= kind;
+    if (size !== undefined && backup && !needsOwnDump(container.image)) container.dump ??= kind;
   }
   return apps;
 }

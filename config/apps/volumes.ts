@@ -1,4 +1,4 @@
-import { type ContainerConfig, emptyVolume, type VolumeConfig, writableFiles } from "./container";
+import { emptyVolume, type VolumeConfig, writableFiles } from "./container";
 import { type Apps, containerPath, containersOf, dataName, type OwnAppConfig } from "./schema";
 import type { MediaConfig } from "../sections/media";
 import { nfsExportOf } from "../sections/storage";
@@ -44,7 +44,10 @@ export const filesFolder = "/writable-files";
 const filesVolume: VolumeConfig = { ...emptyVolume, size: "1Gi" };
 
 /** The innermost of a container's volumes that holds a file. */
-export function folderOf({ volumes }: ContainerConfig, file: string): string | undefined {
+export function folderOf(
+  { volumes }: { readonly volumes: object },
+  file: string,
+): string | undefined {
   return Object.keys(volumes)
     .filter((folder) => file.startsWith(folder.replace(/\/*$/, "/")))
     .sort((one, other) => other.length - one.length)[0];

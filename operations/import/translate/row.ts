@@ -8,7 +8,8 @@ import { manualPage } from "../../../config/problems/manual";
 import { gluetunCommand, isGluetunWithWireGuard } from "../../../config/rules/gluetun";
 import type { Config } from "../../../config/schema";
 import { needsRootForFolder } from "../../../config/apps/serverRules";
-import { databaseServers } from "../../../catalogue/databases";
+import { needsOwnDump } from "../../../config/apps/databaseImages";
+import { dumpedFolder } from "../../../config/apps/dumps";
 import { type Backing, isDatabase, serverKind } from "./backing";
 import { fullName } from "../../../config/apps/names";
 import type { Zone } from "../network/access";
@@ -90,7 +91,7 @@ const withEarlierAnswer =
     ask(id, question, before ?? fallback, expected);
 
 /** The `dump` of a database server whose data Bramble keeps. */
-function dumpOf(source: Source, storage: Storage | undefined) {
+function dumpOf(source: Source, storage: Storage | undefined): ContainerConfig["dump"] {
   const { environment, image, note } = source;
   const kind = serverKind(source);
   if (
@@ -106,17 +107,15 @@ function dumpOf(source: Source, storage: Storage | undefined) {
   }
   if (source.command?.join().includes("--replSet"))
     note("command", "after a restore from its dump, run rs.initiate() again");
-  const option = /--(?:datadir|dbpath)[= ](\/\S+)/.exec([source.command].flat().join(" "))?.[1];
-  const folder =
-    (kind === "postgres" ? environment["PGDATA"] : option) ?? databaseServers[kind].folder;
-  const volume = Object.entries(storage?.volumes ?? {}).findLast(
-    ([path]) => `${folder}/`.startsWith(`${path}/`) || /^\/var\/lib\/postgresql\/\d/.test(path),
-  )?.[1];
-  const isUsual = !/bitnami|linuxserver|timescale/.test(image);
-  if (isUsual && volume?.size && volume.backup !== false) return kind;
+  const volumes = storage?.volumes ?? {};
+  const args = [...(source.entrypoint ?? []), ...(source.command ?? [])];
+  const start = { image, args, environment, volumes };
+  const { folder, mountPath = "" } = dumpedFolder(start, kind);
+  const isSaved = (one?: (typeof volumes)[string]) => one?.size && one.backup !== false;
+  if (!needsOwnDump(image) && isSaved(volumes[mountPath])) return kind;
   const page = manualPage("apps/storage.md#a-database-server-as-an-app");
   note("volumes", `has no \`dump\`, as its image or ${folder} is unusual: see ${page}`, "stops");
-  return undefined;
+  return Object.values(volumes).some(isSaved) ? false : undefined;
 }
 
 const noProbes = { startupProbe: null, livenessProbe: null, readinessProbe: null };

@@ -4,13 +4,19 @@ import { allDumps, dumpProblems } from "../../../config/apps/dumps";
 import { serverProblems } from "../../../config/apps/serverRules";
 import { layoutsOf } from "../../../config/apps/databaseImages";
 import { problemLine } from "../../../config/problems/problems";
-import { configSchema } from "../../../config/schema";
+import { type Config, configSchema } from "../../../config/schema";
 import { ownCluster } from "../../support/program";
 
 function configOf(image: string, paths: readonly string[], more: object = {}) {
   const volumes = Object.fromEntries(paths.map((path) => [path, { size: "1Gi" }]));
-  return configSchema.parse({ ...ownCluster, apps: { db: { image, volumes, ...more } } });
+  const secrets = { MYSQL_ROOT_PASSWORD: "dbPassword" };
+  return configSchema.parse({ ...ownCluster, apps: { db: { image, volumes, secrets, ...more } } });
 }
+
+const withoutBackups = (config: Config): Config => ({
+  ...config,
+  ops: { ...config.ops, appBackups: { ...config.ops.appBackups, enabled: false } },
+});
 
 const findings = (...row: Parameters<typeof configOf>) => ({
   problems: [...serverProblems(configOf(...row))].map(problemLine),
@@ -63,8 +69,13 @@ describe("a database server as an app", () => {
       "/data",
       { args: ["--dbpath", "/data/own"] },
     ],
-    ["a file of settings", "mongo:8.0", "/data", { args: ["--config", "/etc/mongod.conf"] }],
-    ["another layout", "bitnami/mongodb:8.0", "/data", {}],
+    [
+      "a file of settings",
+      "mongo:8.0",
+      "/data",
+      { args: ["--config", "/etc/mongod.conf"], dump: false },
+    ],
+    ["another layout", "bitnami/mongodb:8.0", "/data", { dump: false }],
     ["a client of that image", "postgres:17", parent, { command: ["pg_dump", "-U", "postgres"] }],
     [
       "a user and a subfolder",
@@ -135,13 +146,34 @@ describe("a database server as an app", () => {
   it("names `dump: false` where the default dump cannot be made", () => {
     const folder = "/var/lib/mysql";
     const environment = { MYSQL_RANDOM_ROOT_PASSWORD: "1" };
-    for (const more of [{ environment }, { schedule: "0 3 * * *" }]) {
-      const [found, ...others] = serverProblems(configOf("mariadb:11.8", [folder], more));
+    for (const more of [{ environment, secrets: {} }, { secrets: {} }, { schedule: "0 3 * * *" }]) {
+      const config = configOf("mariadb:11.8", [folder], more);
+      const [found, ...others] = serverProblems(config);
+      assert.deepEqual([...serverProblems(withoutBackups(config))], []);
       assert.deepEqual([found?.choices?.[0]?.keys, others], [["apps", "db", "dump"], []]);
       assert.deepEqual(findings("mariadb:11.8", [folder], { ...more, dump: false }).problems, []);
     }
-    const withUser = { environment: { ...environment, MYSQL_USER: "wiki" } };
-    assert.deepEqual(findings("mariadb:11.8", [folder], withUser).problems, []);
+    const withUser = { ...environment, MYSQL_USER: "wiki" };
+    for (const given of [withUser, { MARIADB_ALLOW_EMPTY_ROOT_PASSWORD: "1" }]) {
+      const more = { environment: given, secrets: {} };
+      assert.deepEqual(findings("mariadb:11.8", [folder], more).problems, []);
+    }
+  });
+
+  it("needs a choice if it gets no dump by default, and its files would be copied", () => {
+    for (const [image, path, values, more = {}] of [
+      ["timescale/timescaledb:2.17.2-pg16", data, [false]],
+      ["bitnami/postgresql:17", "/bitnami/postgresql", [false]],
+      ["paradedb/paradedb:0.15-pg17", data, ["postgres", false]],
+      ["postgres:17.5", data, ["postgres", false], { args: ["-c", "config_file=/etc/pg.conf"] }],
+    ] as const) {
+      const config = configOf(image, [path], more);
+      const [found, ...others] = serverProblems(config);
+      assert.deepEqual([found?.choices?.map(({ value }) => value), others], [values, []], image);
+      assert.deepEqual([...serverProblems(withoutBackups(config))], []);
+      for (const dump of values)
+        assert.deepEqual(findings(image, [path], { ...more, dump }).problems, []);
+    }
   });
 
   it("passes in silence only if its data is in a volume that the image's own does not cover", async () => {
