@@ -12,6 +12,7 @@ import { type Api, list } from "../cluster/api";
 import { type Database, pathOf, type Stored } from "../cluster/kinds.ts";
 import { type Controller, podTemplate, storageOf, withoutCanary } from "../updates/deployed";
 import { imageOf } from "../updates/version";
+import { type DataFolder, usedFolders, wantedFolders } from "./dataFolders";
 
 /** The apps of one namespace, in the stack file and in the cluster. */
 interface Survey {
@@ -91,6 +92,20 @@ function* changedAppRefusals(entry: Row, live: Controller, survey: Survey): Iter
   yield `bramble:${appPath(name, row)}: ${name} would get an empty database, and leave ${database} in ${server} behind: ${keep} to keep the data, or set another \`database.name\` to start empty`;
 }
 
+/** Refuses another folder of the same volume, as after a change of `subPath` or `PGDATA`. */
+function* folderRefusals([name, row]: Row, live: Controller, survey: Survey): Iterable<string> {
+  const [used, wanted] = [usedFolders(podTemplate(live)), wantedFolders(name, row)];
+  const lacks = (all: readonly DataFolder[], { claim, folder }: DataFolder) =>
+    !all.some((one) => one.claim === claim && one.folder === folder);
+  const named = ({ folder }: DataFolder) => (folder === "." ? "the top" : `the folder ${folder}`);
+  for (const claim of usedBy(live, survey).claims) {
+    const left = used.find((one) => one.claim === claim && lacks(wanted, one));
+    const fresh = wanted.find((one) => one.claim === claim && lacks(used, one));
+    if (left && fresh)
+      yield `bramble:${fresh.path}: ${name} would look for its data at ${named(fresh)} of ${claim}, and has it at ${named(left)}: take the change of \`subPath\` or of the data folder back, or, if you mean it, set \`enabled: false\` in a run of its own first`;
+  }
+}
+
 /** Refuses a new app that looks like a removed one under another name. */
 function* newAppRefusals(entry: Row, removed: readonly Controller[], survey: Survey) {
   const [name, row] = entry;
@@ -115,12 +130,21 @@ function* refusalsIn(survey: Survey): Iterable<string> {
   const removed = survey.controllers.filter((one) => !rows.some((entry) => isOf(entry, one)));
   for (const entry of rows.filter(([, { enabled }]) => enabled)) {
     const live = survey.controllers.find((one) => isOf(entry, one));
-    if (live) yield* changedAppRefusals(entry, live, survey);
+    if (live)
+      yield* [...changedAppRefusals(entry, live, survey), ...folderRefusals(entry, live, survey)];
     else if (!entry[1].shipped) yield* newAppRefusals(entry, removed, survey);
   }
 }
 
-/** A line for each app that this run would start on new data, without being asked to. */
+/** The objects of a cluster, or of the plan of an earlier revision. */
+interface Present {
+  readonly deployments: readonly Controller[];
+  readonly cronJobs: readonly Controller[];
+  readonly claims: readonly Stored[];
+  readonly inPostgres: readonly Stored[];
+}
+
+/** {@link emptyStarts} in a cluster. */
 export async function refusedEmptyStarts(config: Config, api: Api): Promise<string[]> {
   const [deployments, cronJobs, claims, inPostgres] = await Promise.all([
     list<Controller>(api, "/apis/apps/v1/deployments"),
@@ -128,6 +152,12 @@ export async function refusedEmptyStarts(config: Config, api: Api): Promise<stri
     list<Stored>(api, "/api/v1/persistentvolumeclaims"),
     list<Database>(api, pathOf("databases", "postgres")),
   ]);
+  return emptyStarts(config, { deployments, cronJobs, claims, inPostgres });
+}
+
+/** A line for each app that the stack file would start on new data, without being asked to. */
+export function emptyStarts(config: Config, present: Present): string[] {
+  const { deployments, cronJobs, claims, inPostgres } = present;
   const within = <T extends Stored>(all: readonly T[], namespace: string) =>
     all.filter(({ metadata }) => metadata.namespace === namespace);
   const databases = [

@@ -1,4 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
+import { emptyStarts } from "../../components/dataChecks/emptyStarts";
+import type { Controller } from "../../components/updates/deployed";
+import type { Config } from "../../config/schema";
 import { textsAt } from "../../components/namespace/rights";
 import { canonicalCidr } from "../../config/values/addresses";
 import { manualPage } from "../../config/problems/manual";
@@ -91,6 +94,21 @@ export function refusalsOf(before: Plan, after: Plan): string[] {
     if (!from || !to || canonicalCidr(from) === canonicalCidr(to)) return [];
     return `${path}: ${from} becomes ${to}, which a running cluster cannot take: keep the range that it has, or rebuild it (${manualPage("runbooks/rebuild.md")})`;
   });
+}
+
+/** What `pulumi up` would refuse because an app would start empty, if `before` is deployed. */
+export function emptyStartsAfter(before: Plan, config: Config): string[] {
+  const objects = (kind: string) =>
+    before.resources
+      .filter(({ type, inputs }) => type.endsWith(kind) && inputs["spec"] !== undefined)
+      .map(({ inputs }) => inputs as Partial<Controller> as Controller);
+  const lines = emptyStarts(config, {
+    deployments: objects(":Deployment"),
+    cronJobs: objects(":CronJob"),
+    claims: objects(":PersistentVolumeClaimPatch"),
+    inPostgres: objects(":Database"),
+  });
+  return lines.map((line) => line.replace(/^bramble:/, ""));
 }
 
 /**

@@ -1,6 +1,7 @@
+import type { Config } from "../../config/schema";
 import { listRoom } from "../lib/accessTable";
 import { backupChanges } from "./backups";
-import { isTakenOver, refusalsOf, replaces, restartBy } from "./consequences";
+import { emptyStartsAfter, isTakenOver, refusalsOf, replaces, restartBy } from "./consequences";
 import { type Ending, lossesOf, strandedClaims } from "./losses";
 import { newAddresses } from "./newAddresses";
 import { nfsSteps } from "./nfs";
@@ -90,8 +91,10 @@ function underNewUrns(before: Plan, after: Plan): PlannedResource[] {
 /**
  * Compares two plans of a stack. Secrets are masked in both, so a changed secret value is not
  * detected.
+ *
+ * @param config the stack file of `after`, if the folder runs Bramble's program.
  */
-export function difference(before: Plan, after: Plan): Difference {
+export function difference(before: Plan, after: Plan, config?: Config): Difference {
   const earlier = underNewUrns(before, after);
   const old = new Map(earlier.map((resource) => [resource.urn, resource]));
   const now = new Map(after.resources.map((resource) => [resource.urn, resource]));
@@ -127,7 +130,11 @@ export function difference(before: Plan, after: Plan): Difference {
     removed,
     forgotten,
     losses: lossesOf(endings, before, after),
-    refusals: [...refusalsOf(before, after), ...stranded.refusals],
+    refusals: [
+      ...refusalsOf(before, after),
+      ...stranded.refusals,
+      ...(config ? emptyStartsAfter(before, config) : []),
+    ],
     byHand: [...newAddresses(before, after), ...nfsSteps(before, after), ...stranded.byHand],
     backups: backupChanges(before.backups, after.backups),
     rights,

@@ -188,7 +188,8 @@ export async function planStack(
   return planOf(stack, await stackRegistrations(stack, directory));
 }
 
-const hasPlatform = ({ resources }: Plan) =>
+/** Whether the folder runs Bramble's program. */
+export const hasPlatform = ({ resources }: Plan) =>
   resources.some(({ type }) => type === "bramble:platform:Platform");
 
 /** Adds who can reach what, unless the plan has that, or the folder does not run Bramble's program. */

@@ -2,7 +2,7 @@ import { planAt } from "./against";
 import { difference, isDifferent } from "./difference";
 import { renderDifference } from "./differenceLines";
 import { renderMarkdown } from "./markdown";
-import { ownAmong, plannedConfig, planStack, withAccess, withBackups } from "./plan";
+import { hasPlatform, ownAmong, plannedConfig, planStack, withAccess, withBackups } from "./plan";
 import { rightsIn } from "./rights";
 import { renderSummary } from "./summary";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
@@ -33,7 +33,8 @@ export async function showPlan(options: PlanOptions): Promise<number> {
     }
     return 0;
   }
-  const found = difference(await planAt(stack, against, directory), plan);
+  const config = hasPlatform(plan) ? plannedConfig(stack, directory) : undefined;
+  const found = difference(await planAt(stack, against, directory), plan, config);
   if (json) print(`${JSON.stringify(found, null, 2)}\n`);
   else if (options.markdown) print(renderMarkdown(found, against));
   else print(renderDifference(found, against, options.diff));

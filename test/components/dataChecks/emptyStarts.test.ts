@@ -28,6 +28,45 @@ describe("an edit after which an app would start empty", () => {
   );
 
   it(
+    "is refused if it mounts another folder of the volume, unless the app was stopped first",
+    withShop(async (stack) => {
+      const files = { "/data/settings": { text: "", writable: true } };
+      const at = (subPath?: string, more: object = {}) => ({
+        shop: shop("1", { volumes: { "/data": { size, subPath } }, files, ...more }),
+      });
+      assert.equal(
+        await refused(stack, at("a")),
+        "bramble:apps.shop.volumes./data: shop would look for its data at the folder a of shop-data, and has it at the top: take the change of `subPath` or of the data folder back, or, if you mean it, set `enabled: false` in a run of its own first",
+      );
+      assert.equal((await stack.up({ apps: at("a", { enabled: false }) })).error, "");
+      assert.equal(await refused(stack, at("a")), "");
+      assert.equal((await stack.up()).error, "");
+      for (const other of ["b", undefined])
+        assert.match(await refused(stack, at(other)), /has it at the folder a:/);
+      const part = (subPath: string) => ({ size, name: "shop-data", subPath });
+      for (const volumes of [{ "/srv": part("a") }, { "/data": part("a"), "/in": part("b") }])
+        assert.equal(await refused(stack, { shop: shop("1", { volumes }) }), "");
+    }),
+  );
+
+  const server = (at: string, environment = {}) => ({
+    db: { image: "postgres:17", volumes: { [at]: { size, name: "rows" } }, environment },
+  });
+  const usual = "/var/lib/postgresql/data";
+  it(
+    "is refused if it gives a database server another folder of its volume",
+    from({ apps: server(usual) }, async (stack) => {
+      for (const apps of [server(usual, { PGDATA: `${usual}/pg` }), server("/var/lib/postgresql")])
+        assert.match(
+          await refused(stack, apps),
+          /at the folder \w+ of rows, and has it at the top/,
+        );
+      for (const at of [usual, "/pg"])
+        assert.equal(await refused(stack, server(at, { PGDATA: at })), "");
+    }),
+  );
+
+  it(
     "is refused if it renames the app without `formerly`, whatever the image's tag",
     withShop(async (stack) => {
       assert.equal(

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import * as fc from "fast-check";
 import { type Alias, ComponentResource } from "@pulumi/pulumi";
+import { configSchema } from "../../../config/schema";
 import { planAt } from "../../../operations/plan/against";
 import { difference, isDifferent } from "../../../operations/plan/difference";
 import { renderDifference, resourceLines } from "../../../operations/plan/differenceLines";
@@ -124,6 +125,21 @@ describe("operations/plan/difference", () => {
     // Earlier releases passed host bits on to k3s, which ignores them.
     const sloppy = JSON.stringify(before).replaceAll("10.42.0.0/16", "10.42.0.1/16");
     assert.deepEqual(difference(JSON.parse(sloppy) as Plan, before).refusals, []);
+  });
+
+  it("names `formerly` where a renamed app would start empty", async () => {
+    const row = {
+      image: "acme/notes:1",
+      uses: ["postgres"],
+      volumes: { "/data": { size: "1Gi" } },
+    };
+    const planned = async (apps: object) =>
+      planOf("home", (await runProgram({ ...ownCluster, apps })).registrations);
+    const before = await planned({ notes: row });
+    const refusals = async (apps: object) =>
+      difference(before, await planned(apps), configSchema.parse({ ...ownCluster, apps })).refusals;
+    assert.match((await refusals({ memo: row })).join(), /^apps\.memo: .* add `formerly: notes`/);
+    assert.deepEqual(await refusals({ memo: { ...row, formerly: "notes" } }), []);
   });
 
   it("says what is replaced, and what is lost by it", () => {
