@@ -105,18 +105,19 @@ export function dumpsOf(app: string, row: OwnAppConfig) {
 export const allDumps = (apps: Apps) =>
   Object.entries(apps).flatMap(([app, row]) => dumpsOf(app, row));
 
-/** Whether the stack file gives MariaDB or MySQL neither root's password nor a user of its own. */
-function hasNoLogin(container: ContainerConfig, { patch }: OwnAppConfig): boolean {
-  const names = Object.keys({
-    ...variablesOf(container.environment),
-    ...secretVariables(container),
-  });
+/**
+ * Whether a container gives MariaDB or MySQL neither root's password nor a user of its own.
+ *
+ * @param variables only their names count.
+ * @param isPatched a patch may set more of them, and so may an image that is not official.
+ */
+export function hasNoLogin(image: string, dump: Dump, variables: object, isPatched = false) {
   const has = (end: string) =>
-    names.some((name) => new RegExp(`^(MARIADB|MYSQL)_(${end})(_FILE)?$`).test(name));
-  if (has("USER|ROOT_PASSWORD")) return false;
-  // The owner's own image, or a patch, may set variables that are not seen here.
-  const isAllSeen =
-    layoutsOf(container.image).length > 0 && !/"env(From)?":/.test(JSON.stringify(patch ?? {}));
+    Object.keys(variables).some((name) =>
+      new RegExp(`^(MARIADB|MYSQL)_(${end})(_FILE)?$`).test(name),
+    );
+  if ((dump !== "mariadb" && dump !== "mysql") || has("USER|ROOT_PASSWORD")) return false;
+  const isAllSeen = layoutsOf(image).length > 0 && !isPatched;
   return has("RANDOM_ROOT_PASSWORD") || (isAllSeen && !has("ALLOW_EMPTY(_ROOT)?_PASSWORD"));
 }
 
@@ -147,6 +148,8 @@ export function* dumpProblems(
     const { image } = container;
     const kind = kindOfImage(image);
     const isPreset = typeof dump === "string";
+    const variables = { ...variablesOf(container.environment), ...secretVariables(container) };
+    const isPatched = /"env(From)?":/.test(JSON.stringify(row.patch ?? {}));
     const fix =
       "remove `dump`. It belongs to the app that runs the server, and Bramble's own servers need none";
     if (isPreset && kind !== undefined && kind !== dump)
@@ -178,7 +181,7 @@ export function* dumpProblems(
         path,
         "is for one server that runs all the time: remove `schedule`, `replicas` and `canary`",
       );
-    else if ((dump === "mariadb" || dump === "mysql") && hasNoLogin(container, row))
+    else if (isPreset && hasNoLogin(image, dump, variables, isPatched))
       yield impossible(
         path,
         `cannot log in: give the container root's password as ${dump.toUpperCase()}_ROOT_PASSWORD in \`secrets\`, or its own user with a password`,

@@ -9,7 +9,7 @@ import { gluetunCommand, isGluetunWithWireGuard } from "../../../config/rules/gl
 import type { Config } from "../../../config/schema";
 import { needsRootForFolder } from "../../../config/apps/serverRules";
 import { needsOwnDump } from "../../../config/apps/databaseImages";
-import { dumpedFolder } from "../../../config/apps/dumps";
+import { dumpedFolder, hasNoLogin } from "../../../config/apps/dumps";
 import { type Backing, isDatabase, serverKind } from "./backing";
 import { fullName } from "../../../config/apps/names";
 import type { Zone } from "../network/access";
@@ -112,9 +112,11 @@ function dumpOf(source: Source, storage: Storage | undefined): ContainerConfig["
   const start = { image, args, environment, volumes };
   const { folder, mountPath = "" } = dumpedFolder(start, kind);
   const isSaved = (one?: (typeof volumes)[string]) => one?.size && one.backup !== false;
-  if (!needsOwnDump(image) && isSaved(volumes[mountPath])) return kind;
+  const lacksLogin = hasNoLogin(image, kind, { ...environment, ...source["x-secret-environment"] });
+  if (!needsOwnDump(image) && !lacksLogin && isSaved(volumes[mountPath])) return kind;
+  const why = lacksLogin ? "no variable has root's password" : `its image or ${folder} is unusual`;
   const page = manualPage("apps/storage.md#a-database-server-as-an-app");
-  note("volumes", `has no \`dump\`, as its image or ${folder} is unusual: see ${page}`, "stops");
+  note("volumes", `has no \`dump\`, as ${why}: see ${page}`, "stops");
   return Object.values(volumes).some(isSaved) ? false : undefined;
 }
 

@@ -334,10 +334,11 @@ describe("an import that works without an edit", () => {
     });
 
     it("has a dump for each server that stays, and none for a client", async () => {
+      const environment = { MYSQL_ROOT_PASSWORD: "made-up-1" };
       const { apps, printed } = await importing(
         compose({
-          a: { image: "arm64v8/mariadb:11" },
-          b: { image: "mysql:8" },
+          a: { image: "arm64v8/mariadb:11", environment },
+          b: { image: "mysql:8", environment },
           c: { image: "mongo:8", command: "mongod --quiet" },
           d: {
             image: "acme/rows:1",
@@ -346,15 +347,17 @@ describe("an import that works without an edit", () => {
           },
           e: { image: "postgres:17", command: "copy-nightly", volumes: ["./e:/copies"] },
           f: { image: "bitnami/mongodb:8", volumes: ["./f:/bitnami"] },
-          g: { image: "mysql:8", command: "--datadir=/rows", volumes: ["./g:/rows"] },
+          g: { image: "mysql:8", command: "--datadir=/rows", volumes: ["./g:/rows"], environment },
+          h: { image: "mysql:8" },
         }),
       );
       assert.deepEqual(
         Object.values(apps).map(({ dump }) => dump),
-        ["mariadb", "mysql", "mongodb", "postgres", undefined, undefined, "mysql"],
+        ["mariadb", "mysql", "mongodb", "postgres", undefined, false, "mysql", false],
       );
       assert.deepEqual(blockers(printed).match(/\w\.volumes: has no `dump`/g), [
         "f.volumes: has no `dump`",
+        "h.volumes: has no `dump`",
       ]);
     });
 

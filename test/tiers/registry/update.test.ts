@@ -250,9 +250,9 @@ describe("bramble apps update", () => {
     await pushAll("timescaledb", "2.1.0-pg16 3.0.0-pg16 3.1.0-pg17");
     const volumes = { "/var/lib/postgresql/data": { size: "1Gi" } };
     const apps = {
-      db: { ...at("postgres:16.4"), volumes },
-      moving: { ...at(`postgres:${latest}`), volumes },
-      series: { ...at("timescaledb:2.1.0-pg16"), volumes },
+      db: { ...at("postgres:16.4"), volumes, dump: false },
+      moving: { ...at(`postgres:${latest}`), volumes, dump: false },
+      series: { ...at("timescaledb:2.1.0-pg16"), volumes, dump: false },
       client: at("postgres:16.3"),
     };
     const { tags, stdout } = await update(apps, { major: true });
