@@ -16,7 +16,7 @@ import { read } from "../../../components/cluster/api";
 
 /** A command's view of its cluster. Progress goes to standard error, beside the command's result. */
 export const watchOf = (kubectl: Kubectl, clock = realClock): Watch => ({
-  api: apiThrough(kubectl, { clock }),
+  api: apiThrough(kubectl, { clock, tell: console.error }),
   clock,
   tell: console.error,
 });

@@ -366,7 +366,7 @@ describe("bramble apps restore", () => {
       await saveDatabase(stack, 72);
       stack.cluster.change(tags, { writes: [] });
       const { error, said } = await restore(stack, {});
-      assert.match(said, /^shop, worker: these backups are not of one moment.*: --copy \S+Z\n/);
+      assert.match(said, /^shop, worker: these backups are not of one moment.*: --copy \S+Z$/m);
       assert.match(error, /^no changes made: .* without --yes, and answer with the word mix$/);
       await restore(stack, { confirmMixture: () => Promise.resolve(false) });
       assert.deepEqual(contents(stack), [[], []]);

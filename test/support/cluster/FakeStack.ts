@@ -200,7 +200,7 @@ export class FakeStack {
       ),
     );
     // The progress of a command's own Jobs goes to standard error.
-    const progress = mock.method(console, "error", () => undefined);
+    const progress = mock.method(console, "error", (line: string) => this.running?.tell(line));
     const ended = await this.during(({ kubectl, clock, tell }) => {
       const workload = {
         ...cluster.get("deployments", "apps", app),
