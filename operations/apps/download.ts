@@ -19,7 +19,7 @@ import {
   refuseUnknownCopy,
 } from "./backups";
 import { type Controller, podTemplate } from "../../components/updates/deployed";
-import { chooseById } from "./moments";
+import { backupsNear } from "./moments";
 import { receive } from "./receiveFromPod";
 import { isDatabaseTag } from "../../components/backup/restorer/objects.ts";
 import { claimName } from "../../config/apps/volumes";
@@ -186,13 +186,9 @@ export async function download(context: Context, options: DownloadOptions): Prom
       ? await entriesOf(context, app, items, path)
       : leftEntries(app, tags, path);
     print(unreadLines(config, inventory.unread));
-    const chosenBackups = new Map(
-      isBackupId(copy)
-        ? chooseById(backupsIn(inventory, tags), copy, tags).backups.map(
-            ({ tag, sequence }) => [tag, `@${sequence}`] as const,
-          )
-        : tags.map((tag) => [tag, copy] as const),
-    );
+    const chosenBackups = isBackupId(copy)
+      ? backupsNear(backupsIn(inventory, tags), copy, tags)
+      : new Map(tags.map((tag) => [tag, copy]));
     const wanted = [];
     for (const tag of tags) {
       const [COPY, ENTRY] = [chosenBackups.get(tag), entries.get(tag)];

@@ -123,6 +123,10 @@ export function chooseById(all: readonly Backup[], id: string, tags: readonly st
   };
 }
 
+/** {@link chooseById} as a value for restic.sh's `COPY`, by tag. */
+export const backupsNear = (all: readonly Backup[], id: string, tags: readonly string[]) =>
+  new Map(chooseById(all, id, tags).backups.map(({ tag, sequence }) => [tag, `@${sequence}`]));
+
 /** What the user has to know of a choice before the restore; nothing if it is simply the newest. */
 export function describeChoice(
   apps: string,

@@ -5,7 +5,7 @@ import { withFolder } from "../../support/folders";
 import { renderVerify } from "../../../components/backup/renderJobs";
 import { configSchema } from "../../../config/schema";
 import { backupsIn, type Inventory, printBackups } from "../../../operations/apps/backups";
-import { chooseById } from "../../../operations/apps/moments";
+import { backupsNear } from "../../../operations/apps/moments";
 import { downloadApp } from "../../../operations/apps/download";
 import type { Kubectl } from "../../../operations/lib/kubectl/kubectl";
 import { ownCluster } from "../../support/program";
@@ -108,11 +108,7 @@ notes  volume notes-data  aaaa1  2026-01-31T10:00:00Z  regular              1.2 
   it("pairs the backup of an ID with the nearest ones, also incomplete ones, and a safety copy with none", () => {
     const tags = [files, rows];
     const at = (id: string) =>
-      Object.fromEntries(
-        chooseById(backupsIn(inventory, [...tags, "radarr"]), id, tags).backups.map(
-          ({ tag, sequence }) => [tag, `@${sequence}`],
-        ),
-      );
+      Object.fromEntries(backupsNear(backupsIn(inventory, [...tags, "radarr"]), id, tags));
     assert.deepEqual(at("bbbb"), { [files]: "@10", [rows]: "@12" });
     assert.deepEqual(at("9999"), { [files]: "@20", [rows]: "@21" });
     assert.deepEqual(at("cccc"), { [rows]: "@11" });
