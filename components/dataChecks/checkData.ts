@@ -24,7 +24,7 @@ export async function checkData(config: Config, api: Api): Promise<string[]> {
   const tags = databasesOf(workloads).map(({ tag }) => tag);
   const gone = config.hosts.flatMap(({ name, state }) => (state === "gone" ? name : []));
   const isLost = await lostVolumes(config, api);
-  const { errors, warnings } = await compareData(
+  const { errors, warnings: leftovers } = await compareData(
     api,
     wantedClaims(workloads),
     tags,
@@ -35,7 +35,10 @@ export async function checkData(config: Config, api: Api): Promise<string[]> {
   errors.push(...postgres.errors, ...(await refusedMoves(config, api)));
   errors.push(...(await refusedTaints(config, api)), ...(await refusedCharts(config, api)));
   // Another major version of PostgreSQL cannot open the former volume, which the advice would keep.
-  if (postgres.errors.length === 0) errors.push(...(await refusedEmptyStarts(config, api)));
+  const emptyStarts = postgres.errors.length === 0 ? await refusedEmptyStarts(config, api) : [];
+  errors.push(...emptyStarts);
+  // The run keeps that data in use, so it must not also say how to delete it.
+  const warnings = emptyStarts.length > 0 ? [] : [...leftovers];
   errors.push(...(await refusedPins(api, wantedClaims(workloads), gone)));
   warnings.push(...postgres.warnings, ...(await onFormerNfsServers(config, api)));
   if (config.cluster.source === "existing") {

@@ -111,11 +111,14 @@ function* newAppRefusals(entry: Row, removed: readonly Controller[], survey: Sur
   const [name, row] = entry;
   const wanted = wantedBy(entry, survey);
   const hasNewDatabase = wanted.newTags.length > 0 && row.database.name === undefined;
+  // A pod does not show whether it uses Valkey, but one with the same image will have.
+  const hasNewValkey = row.uses.includes("valkey") && row.database.name === undefined;
   const former = removed.find((one) => {
     const { claims, databases } = usedBy(one, survey);
     const startsEmpty =
       (wanted.newMounts.length > 0 && claims.some((claim) => !wanted.keeps(claim))) ||
-      (hasNewDatabase && databases.length > 0);
+      (hasNewDatabase && databases.length > 0) ||
+      hasNewValkey;
     const image = imageOf({ template: podTemplate(one) });
     return startsEmpty && repositoryOf(image) === repositoryOf(row.image);
   })?.metadata.name;

@@ -49,6 +49,15 @@ describe("an edit after which an app would start empty", () => {
     }),
   );
 
+  const queued = { image: "acme/shop:1", port: 80, uses: ["valkey"] };
+  it(
+    "is refused if it renames an app whose only data is in Valkey",
+    from({ apps: { shop: queued } }, async (stack) => {
+      assert.match(await refused(stack, { store: queued }), /add `formerly: shop`/);
+      assert.equal(await refused(stack, { store: { ...queued, formerly: "shop" } }), "");
+    }),
+  );
+
   const server = (at: string, environment = {}) => ({
     db: { image: "postgres:17", volumes: { [at]: { size, name: "rows" } }, environment },
   });

@@ -101,7 +101,9 @@ describe("the shortest stack file, on one host", () => {
       environment: { DATA: "/app/data" },
       volumes: { "/app/data": { size, ...more }, "/photos": { size } },
     });
-    assert.match(await upWhileWriting({ notes: moved({}) }, "fails"), /`name: notes-data`/);
+    const said = await upWhileWriting({ notes: moved({}) }, "fails");
+    assert.match(said, /`name: notes-data`/);
+    assert.doesNotMatch(said, /apps delete/);
     app = moved({ name: "notes-data" });
     await upWhileWriting({ notes: app }, "succeeds");
     await assertWhole();
