@@ -38,15 +38,28 @@ export function guardChanges(config: Config, registryCredentials?: pulumi.Output
       await moveVolumes(readiness);
       await guard.beforeChanges(readiness);
     },
-    beforeDestroy: (kubeconfig: pulumi.Input<string> | undefined): void => {
+    beforeDestroy: (
+      kubeconfig: pulumi.Input<string> | undefined,
+      clusterUid?: Promise<string | undefined>,
+    ): void => {
       const { source, context } = config.cluster;
       const [restorer, namespaces] = [restorerNamespace(config), namespacesBeforeDestroy(config)];
       const names = clientsOf(stackApps(config));
       const clients = names.length > 0 ? names : undefined;
-      const stack = pulumi
-        .output(kubeconfig ?? "")
-        .apply((text) => ({ kubeconfig: text, source, context, restorer, namespaces, clients }));
-      guard.beforeDestroy(namespaces.length > 0 ? stack : undefined, hasData(config));
+      const stack = pulumi.all([kubeconfig ?? "", clusterUid]).apply(([text, uid]) => ({
+        kubeconfig: text,
+        source,
+        context,
+        uid,
+        restorer,
+        namespaces,
+        clients,
+      }));
+      guard.beforeDestroy(
+        namespaces.length > 0 ? stack : undefined,
+        hasData(config),
+        clusterUid && stack,
+      );
     },
   };
 }

@@ -20,6 +20,7 @@ import { prepareHosts } from "../components/k3s/prepareHosts";
 import { snapshots } from "./snapshots";
 import type { Keyring } from "../components/keyring/Keyring";
 import { type Comparisons, connect } from "../components/cluster/connect";
+import { ClusterIdentity } from "../components/cluster/ClusterIdentity";
 import type { Connected } from "../components/cluster/ClusterProvider";
 import type { Resumption } from "../components/cluster/resume/Resumption";
 import { stackWorkloads, wantedClaims } from "../components/workloads/workloads";
@@ -28,6 +29,7 @@ import { quotaFindings } from "../components/capacity/quotas";
 import { taintFindings } from "../components/capacity/taints";
 import { backedUpClaims } from "../components/workloads/backups";
 import { checkData } from "../components/dataChecks/checkData";
+import { registerExportMark } from "../components/volumeMoves/markExport";
 import type { Secrets } from "../config/secrets/given";
 import { withHostNeeds } from "../config/hostNeeds";
 
@@ -35,6 +37,8 @@ import { withHostNeeds } from "../config/hostNeeds";
 interface ClusterHandle extends Omit<ClusterScope, "provider">, Connected {
   /** Where kubectl runs for this cluster. */
   readonly kubectl: KubectlPlace;
+  /** What tells an existing cluster from others. Bramble's own has a kubeconfig that fits no other. */
+  readonly uid?: Promise<string | undefined>;
   /** Resources that must be ready before anything is installed. */
   readonly ready: readonly pulumi.Resource[];
   /** For each agent at another site, by name: the resource that its apps wait for. */
@@ -73,8 +77,19 @@ function existingCluster(
   const { kubeconfigPath: path, context } = config.cluster;
   const kubeconfig =
     secrets.kubeconfig ?? pulumi.secret(readFileSync(localPath(path ?? ""), "utf8"));
+  const identity = new ClusterIdentity(context);
+  const { provider, api, admitted } = connect(config.cluster, kubeconfig, [], {
+    ...comparisons,
+    // What the other checks would say of a wrong cluster only misleads.
+    refusals: async (reached) => {
+      const refusal = await identity.refusal(reached);
+      return refusal === undefined ? comparisons.refusals(reached) : [refusal];
+    },
+  });
   return {
-    ...connect(config.cluster, kubeconfig, [], comparisons),
+    provider,
+    api,
+    uid: identity.record(admitted),
     anchor: undefined,
     kubectl: { kubeconfig, context },
     ready: [],
@@ -166,9 +181,13 @@ export function cluster(
 ): ClusterHandle {
   reportFit(config, quotaFindings(config));
   reportFit(config, taintFindings(config));
+  const markExport = registerExportMark(config, keyring);
   const comparisons: Comparisons = {
     resumption,
-    beforeChanges,
+    beforeChanges: async (readiness) => {
+      await markExport?.(readiness);
+      await beforeChanges?.(readiness);
+    },
     refusals: (api) => checkData(config, api),
   };
   return config.cluster.source === "existing"

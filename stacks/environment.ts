@@ -120,6 +120,7 @@ export function deploy({ config, secrets, appSecrets, dashboards }: Settings): {
   addTasks(target, resumption);
   changes.beforeDestroy(
     "kubeconfig" in target.kubectl ? target.kubectl.kubeconfig : target.kubeconfig,
+    target.uid,
   );
   const outputs = {
     nodes: target.nodes,

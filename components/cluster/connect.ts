@@ -120,7 +120,8 @@ export async function awaitSchema(
  * later update would fail with a conflict. Objects are created by server-side apply, so that
  * previews of their edits pass; {@link Resumption} refuses to overwrite what others have made.
  *
- * @returns also `checked`, which rejects if the stack file is refused before the hosts are set up.
+ * @returns also `checked`, which rejects if the stack file is refused before the hosts are set up,
+ *   and `admitted`, which rejects if it is refused at all.
  * @see https://www.pulumi.com/registry/packages/kubernetes/api-docs/provider/#inputs
  */
 export function connect(
@@ -128,7 +129,7 @@ export function connect(
   kubeconfig: pulumi.Output<string>,
   dependsOn: readonly pulumi.Resource[],
   comparisons: Comparisons,
-): Connected & { readonly checked: Promise<unknown> } {
+): Connected & Readonly<Record<"checked" | "admitted", Promise<unknown>>> {
   const run = outside();
   const api = Promise.resolve(run && valueOf(kubeconfig)).then((text) => {
     const patience = { tell: showProgress, mayBeOff: run?.isPreview };
@@ -170,7 +171,7 @@ export function connect(
     { dependsOn: [...dependsOn] },
     readiness,
   );
-  return { provider, api, checked };
+  return { provider, api, checked, admitted: upserts };
 }
 
 /**

@@ -25,6 +25,7 @@ export interface Inputs {
   readonly runs?: number;
   readonly edition?: number;
   readonly numbers?: Readonly<Record<string, number>>;
+  readonly uid?: string;
 }
 
 interface Outputs {

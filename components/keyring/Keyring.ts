@@ -19,7 +19,8 @@ import {
 import { shortStackName, stackFileIn } from "../../config/read/stackFile";
 import { backupNameEntry, backupNameOf } from "../../config/stored/backupName";
 import { isRehearsal } from "../../config/stored/records";
-import { findKeysFile, givenKeyring, type KeysFile } from "./keysFile";
+import { encryptionOf, findKeysFile, givenKeyring, type KeysFile } from "./keysFile";
+import { checksum } from "../shared/checksum";
 
 type GivenKeys = Readonly<
   Record<(typeof exportedKeys)[number] | "keyring", pulumi.Output<string> | undefined>
@@ -38,6 +39,8 @@ export interface Standing {
 }
 
 const type = "bramble:backup:Keyring";
+
+const stackIdEntry = "stackId";
 
 /**
  * Whether the stack was last deployed by a release with other defaults. The first release had no
@@ -127,6 +130,24 @@ export class Keyring extends pulumi.ComponentResource {
     const { value } = this.keep(name, revision, generated);
     this.forget(name, () => true);
     return value;
+  }
+
+  /**
+   * What tells this stack from all others, also from one of the same name. It is no secret. It is first
+   * derived and not drawn, so that it also outlasts a first run that fails before it saves the keys. From
+   * then on the keyring has it, because a new passphrase changes what it was derived from.
+   */
+  stackId(): string {
+    const kept = readKeyring(givenKeyring())[stackIdEntry]?.value;
+    const parts = {
+      organization: outside() ? pulumi.getOrganization() : "",
+      name: this.backupName,
+      encryption: encryptionOf(this.file),
+    };
+    const id = kept ?? checksum(parts).slice(0, 16);
+    // A file that cannot be written must not count as lacking keys only for this.
+    if (this.file.isRead) this.keep(stackIdEntry, undefined, pulumi.output(id));
+    return id;
   }
 
   /** Removes the keys that begin with a prefix from the stack file, except those that this run adds. */

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
@@ -82,6 +82,12 @@ export interface KeysFile {
   readonly named?: string;
   /** False if the run has its config from elsewhere. No file gets the keys then. */
   readonly isRead: boolean;
+}
+
+/** The salt or the data key that Pulumi has drawn for a stack file. Pulumi Cloud writes neither there. */
+export function encryptionOf({ path }: KeysFile): string {
+  const text = existsSync(path) ? readFileSync(path, "utf8") : "";
+  return /^(?:encryptionsalt|encryptedkey):\s*["']?([^\s"']+)/m.exec(text)?.[1] ?? "";
 }
 
 /** Finds the file that this run has read, and warns if it cannot. */

@@ -14,22 +14,27 @@ const name = "backup-before-destroy";
  *
  * @param stack unset if the stack has no backups.
  * @param others all resources of the program. The list may still grow.
+ * @param existing set on a cluster that Bramble did not create. The script then always runs, because
+ *   it first checks that this is still the stack's cluster.
  */
 export function backUpBeforeDestroy(
   stack: pulumi.Output<DestroyedStack> | undefined,
   hasData: boolean,
   others: readonly pulumi.Resource[],
   parent: pulumi.Resource,
+  existing?: pulumi.Output<DestroyedStack>,
 ): void {
   // Once the state has this Command, it stays in the program: removing it would run its `delete`,
   // which stops and backs up all apps, in an ordinary `pulumi up`.
-  if (!hasData && !outside()?.recorded("command:local:Command", name)) return;
+  if (!hasData && !existing && !outside()?.recorded("command:local:Command", name)) return;
   // `bramble plan` must print the same in every folder, so it shows the path inside the package.
   const loaderInPackage = "cli/load.cjs";
   const fromProject = relative(process.cwd(), join(__dirname, "../..", loaderInPackage));
   const loader = shellQuote(outside() ? fromProject : loaderInPackage);
   // Every release loads the script by this path, so the state also works after going back to one.
-  const backUp = `[ "$${skipVariable}" = true ] || node ${loader} components/backup/changes/beforeDestroy`;
+  const script = `node ${loader} components/backup/changes/beforeDestroy`;
+  const backUp = existing ? script : `[ "$${skipVariable}" = true ] || ${script}`;
+  const input = stack ?? existing;
   const warn = hasData
     ? "echo 'warning: this stack has no backups, so none is made now' >&2"
     : "true";
@@ -44,8 +49,8 @@ export function backUpBeforeDestroy(
   const command: pulumi.Resource = new local.Command(
     name,
     {
-      delete: stack ? backUp : warn,
-      stdin: stack && pulumi.secret(pulumi.jsonStringify(stack)),
+      delete: stack ? backUp : existing ? `${script} && ${warn}` : warn,
+      stdin: input && pulumi.secret(pulumi.jsonStringify(input)),
       logging: stack && local.Logging.None,
       addPreviousOutputInEnv: false,
     },

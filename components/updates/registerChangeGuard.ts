@@ -65,8 +65,9 @@ export function registerChangeGuard(stack: GuardedStack) {
     beforeDestroy: (
       destroyed: pulumi.Output<DestroyedStack> | undefined,
       hasData: boolean,
+      existing?: pulumi.Output<DestroyedStack>,
     ): void => {
-      backUpBeforeDestroy(destroyed, hasData, resources, parent);
+      backUpBeforeDestroy(destroyed, hasData, resources, parent, existing);
     },
   };
 }

@@ -209,6 +209,7 @@ describe("stacks/environment", () => {
       "bramble:run:Task",
       "bramble:run:Task",
       "bramble:run:Task",
+      "bramble:run:Task",
       "bramble:workload:MediaStack",
       "pulumi:providers:kubernetes",
     ]);

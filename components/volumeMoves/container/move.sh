@@ -11,6 +11,7 @@
 #        move.sh marks FOLDER MARK...              tells which of these marks the folder has
 #        move.sh hold FOLDER                       has the restorer compare the folder with the backups
 #        move.sh make FOLDER...                    makes the folders that are missing
+#        move.sh own FILE ID STACK                 writes both to FILE unless it names a stack; tells what it names
 set -eu
 export LC_ALL=C
 
@@ -163,6 +164,19 @@ hold() {
 make() {
   (umask 0 && mkdir -p "$@") || fail "user $(id -u) cannot write there: for NFS, export the folder with rw and no_root_squash"
   sync -f .
+}
+
+# The file gets its name last, so a power cut leaves no half of it.
+own() {
+  local names
+  if ! has "$1"; then
+    { printf '%s\n' "$2" "$3" >"$1.$2" && chmod 0644 "$1.$2" && sync -f . && mv -n "$1.$2" "$1"; } || has "$1" ||
+      fail "user $(id -u) cannot write there: export the folder with rw and no_root_squash"
+    rm -f "$1.$2"
+    sync -f .
+  fi
+  names=$(cat "$1") || fail "user $(id -u) cannot read $1"
+  report unchanged "\"names\":$(printf '%s\n' "$names" | as_array)"
 }
 
 "$@"

@@ -1,7 +1,9 @@
 import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { PassThrough } from "node:stream";
+import { otherCluster, readUid, recordedUid } from "../../../components/cluster/identity";
 import {
+  apiThrough,
   clusterOptions,
   type Kubectl,
   kubectlWith,
@@ -14,6 +16,7 @@ import { localPath } from "../../../config/rules/localFiles";
 import type { Config } from "../../../config/schema";
 import { lookAtHosts } from "../inspect/hostStates";
 import { readProviderKubeconfig, readConfigSecret, readSecretOutput } from "../secrets/read";
+import { stackState } from "../pulumi/cli";
 import { missingStack, NoCluster, requireDeployed } from "../pulumi/deployment";
 import { answers } from "./answers";
 import { whyNoCluster } from "./noCluster";
@@ -154,11 +157,30 @@ async function requireAnswer(kubectl: Kubectl, access: HostAccess): Promise<void
   throw new NoCluster("down", `the Kubernetes API of stack ${stack} does not answer`, fix);
 }
 
+/** @throws Error if the kubeconfig of an existing cluster leads elsewhere than at the last run. */
+async function requireSameCluster(
+  kubectl: Kubectl,
+  stack: string,
+  config: Config,
+  directory: string,
+) {
+  const state = await stackState(stack, directory).catch(missingStack);
+  const recorded = state instanceof NoCluster ? undefined : recordedUid(state.resources);
+  if (recorded === undefined) return;
+  const refusal = otherCluster(
+    recorded,
+    await readUid(apiThrough(kubectl)),
+    config.cluster.context,
+  );
+  if (refusal !== undefined) throw new Error(refusal);
+}
+
 /**
  * Calls a function with a client for a stack's cluster, and with the path of its kubeconfig. A
  * temporary file has mode 0600 and is deleted afterwards.
  *
- * @throws Error with one line and the next step if there is no cluster, or it does not answer.
+ * @throws Error with one line and the next step if there is no cluster, if it does not answer, or
+ *   if it is not the stack's.
  */
 export async function withKubeconfig<T>(
   stack: string,
@@ -170,6 +192,8 @@ export async function withKubeconfig<T>(
   const reach = async (path: string) => {
     const kubectl = kubectlWith(path, context);
     await requireAnswer(kubectl, { stack, config, directory });
+    if (config.cluster.source === "existing")
+      await requireSameCluster(kubectl, stack, config, directory);
     const send = config.cluster.source === "k3s" ? ownSend(readFileSync(path, "utf8")) : undefined;
     return work(path, context, Object.assign(kubectl, { send }));
   };

@@ -59,7 +59,7 @@ function withHistory(work: (directory: string) => Promise<void>): Promise<void> 
     const answer = (file: string) => `cat '${join(directory, file)}'`;
     write(
       "bin/pulumi",
-      `#!/bin/sh\n[ $1 = stack ] && ${answer("history")} || ${answer("whoami")}\n`,
+      `#!/bin/sh\ncase $2 in export) echo '{"deployment":{}}' ;; history) ${answer("history")} ;; *) ${answer("whoami")} ;; esac\n`,
     );
     const expired = `case "$*" in *--expired) ${answer("silences")} ;; *) echo [] ;; esac`;
     write("bin/kubectl", `#!/bin/sh\n${expired}\n`);

@@ -114,6 +114,8 @@ describe("a test alert, through the real Alertmanager", () => {
       writeFileSync(join(folder, "Pulumi.home.yaml"), stringify({ config: settings }));
       writeFileSync(join(folder, "kubeconfig"), "");
       writeFileSync(join(folder, "kubectl"), kubectl(chain.alertmanager), { mode: 0o755 });
+      // A stand-in for the CLI, whose state names no cluster.
+      writeFileSync(join(folder, "pulumi"), `#!/bin/sh\necho '{"deployment":{}}'`, { mode: 0o755 });
       const { code, stdout, stderr } = await finish([
         ...[
           "env",

@@ -140,6 +140,16 @@ describe("the jobs of a volume's move", () => {
       assert.equal(run(folder, script(33, "list", "apps", "a")), "the folder apps cannot be read");
     });
 
+    it("marks an export for the first stack alone, and takes no error for a missing mark", () => {
+      const folder = storage("Bramble's export");
+      const own = (user: number, id: string) => run(folder, script(user, "own", ".mark", id, "a"));
+      assert.match(JSON.stringify(own(33, "1")), /user 33 cannot write there/);
+      const first = { result: "unchanged", names: ["1", "a"] };
+      assert.deepEqual([own(0, "1"), own(0, "2")], [first, first]);
+      assert.equal(as(0, folder, "chmod 600 .mark; ls -A"), ".mark");
+      assert.equal(own(33, "2"), "user 33 cannot read .mark");
+    });
+
     it("sees each kind of write since the last backup, and takes no error for a rest", () => {
       const folder = storage("a local disk");
       const changes = {

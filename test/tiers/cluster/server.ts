@@ -27,6 +27,11 @@ secrets-encryption: true
 kube-controller-manager-arg: [node-monitor-grace-period=10m]
 `;
 
+/** A STAND-IN for the NAS: each export is this folder of the host, so no mount dials an address. */
+const mountNfs = `#!/bin/sh
+mkdir -p /srv/nas && exec mount --bind /srv/nas "$2"
+`;
+
 function sudo(command: string, input: string | Buffer = ""): Finished {
   const [file = "", ...args] = sshCommand(lab, host.name, `sudo -n ${command}`);
   const options = { input, encoding: "utf8", maxBuffer: 2 ** 28 } as const;
@@ -50,6 +55,7 @@ export async function startCluster(): Promise<string> {
   put("/usr/local/bin/k3s", "755", readFileSync(join(directory, "k3s")));
   put("/etc/systemd/system/k3s.service", "644", unit);
   put("/etc/rancher/k3s/config.yaml", "600", config);
+  put("/sbin/mount.nfs", "755", mountNfs);
   succeeded(sudo("systemctl start k3s"), "start");
   // Where the test's volumes for NFS are: any user may write there.
   succeeded(sudo("install -d -m 777 /srv/media-configs /srv/media-storage"), "folders");

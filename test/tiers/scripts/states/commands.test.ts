@@ -9,6 +9,7 @@ import { installKubernetes } from "../../../../lab/conda";
 import { withKubectl } from "../../../../operations/lib/kubectl/kubectl";
 import { withFolder } from "../../../support/folders";
 import { rows, type State } from "../../../support/stateRows";
+import { withVariables } from "../../../support/variables";
 import { answersIn, kubeconfigOf, states } from "./states";
 
 /** What Pulumi, kubectl, ssh and Node say themselves. */
@@ -78,7 +79,13 @@ describe("an API that takes the connection", () => {
       assert.match(said, /does not answer: check/);
   });
 
-  it("is not down if it only forbids the question", async () => {
-    assert.equal(await asked(answering(403)), "it goes on");
-  });
+  it("is not down if it only forbids the question", () =>
+    withFolder((folder) => {
+      // A stand-in for the CLI, whose state names no cluster.
+      const engine = join(folder, "pulumi");
+      writeFileSync(engine, `#!/bin/sh\necho '{"deployment":{}}'`, { mode: 0o755 });
+      return withVariables({ BRAMBLE_ENGINE: engine }, async () => {
+        assert.equal(await asked(answering(403)), "it goes on");
+      });
+    }));
 });
