@@ -1,6 +1,10 @@
+import { sharedVolumes } from "./apps/mediaFolders";
 import { portOf } from "./apps/schema";
+import { mediaRows } from "./apps/stackApps";
+import { mountsOf } from "./apps/volumes";
 import { searchedHosts, timeZoneOf } from "./derived";
-import type { HostNetworkPort, HostsConfig } from "./hostSections";
+import { hostFolderOf } from "./hostFolders";
+import type { HostFolder, HostNetworkPort, HostsConfig } from "./hostSections";
 import { hasSnapshotCopies, keepers } from "./keepers";
 import { needsExport } from "./rules/siteAccess";
 import type { Config } from "./schema";
@@ -15,6 +19,18 @@ const hostNetworkPorts = ({ apps }: Config): HostNetworkPort[] =>
       }),
     );
 
+function hostFolders({ apps, media }: Config): HostFolder[] {
+  const ofApps = [...Object.entries(apps), ...Object.entries(mediaRows(media))].flatMap(
+    ([app, row]) => mountsOf(app, row).map(({ volume }) => ({ volume, node: row.node })),
+  );
+  return [...ofApps, ...(media.enabled ? sharedVolumes(media) : [])]
+    .filter(({ volume }) => volume.hostPath !== undefined)
+    .flatMap(({ volume, node: host }) => {
+      const { path, link } = hostFolderOf(volume);
+      return link === undefined ? [] : { host, path, link };
+    });
+}
+
 /** Adds what the rest of the stack needs of the hosts, so that their code reads no other section. */
 export function withHostNeeds(config: Config): HostsConfig {
   const needs = {
@@ -22,6 +38,7 @@ export function withHostNeeds(config: Config): HostsConfig {
     hasMetalLb: config.platform.metallb.enabled,
     hasMonitoring: config.platform.monitoring.enabled,
     appPorts: hostNetworkPorts(config),
+    appFolders: hostFolders(config),
     hasSnapshotCopies: hasSnapshotCopies(config),
     keepers: keepers(config),
     searched: searchedHosts(config),

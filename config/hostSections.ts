@@ -35,6 +35,13 @@ export interface HostNetworkPort {
   readonly protocol: "tcp" | "udp";
 }
 
+/** A folder of a host that an app mounts; see hostFolders.ts. */
+export interface HostFolder {
+  readonly host: string | undefined;
+  readonly path: string;
+  readonly link: string;
+}
+
 /** What the platform, the apps and the backups need of the hosts. */
 export interface HostNeeds {
   /** The time zone of schedules. */
@@ -42,6 +49,7 @@ export interface HostNeeds {
   readonly hasMetalLb: boolean;
   readonly hasMonitoring: boolean;
   readonly appPorts: readonly HostNetworkPort[];
+  readonly appFolders: readonly HostFolder[];
   readonly hasSnapshotCopies: boolean;
   /** The hosts that may get backups, and those that may have some. */
   readonly keepers: readonly HostConfig[];

@@ -12,6 +12,7 @@ import {
   postgresMajor,
   postgresUpgrade,
 } from "../../config/apps/postgresImages";
+import { withoutLink } from "../../config/hostFolders";
 import type { Config } from "../../config/schema";
 import { appsNamespace } from "../../catalogue/network";
 import type { Sparse } from "../shared/sparse";
@@ -64,7 +65,8 @@ const folderIdOf = ({ claim, volume }: Mount) =>
   folderId(claim ?? volume.hostPath ?? volume.nfs, volume.subPath);
 
 const sourceOf = ({ persistentVolumeClaim, hostPath, nfs }: Sparse<core.v1.Volume> = {}) =>
-  persistentVolumeClaim?.claimName ?? hostPath?.path ?? [nfs?.server, nfs?.path].join(":");
+  persistentVolumeClaim?.claimName ??
+  withoutLink(hostPath?.path ?? [nfs?.server, nfs?.path].join(":"));
 
 /** The containers of the user's apps in the cluster, including those of stopped apps. */
 async function deployedContainers(api: Api) {

@@ -2,6 +2,7 @@ import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { PrivateKey } from "@pulumi/tls";
 import { type HostRequirements, preflightArgs, prepareArgs } from "./requirements";
+import type { HostFolder } from "../../config/hostSections";
 import type { HostConfig } from "../../config/schema";
 import { type HostTarget, patience } from "../remote/connection";
 import { installScripts, remoteScript } from "../remote/remoteScript";
@@ -136,6 +137,21 @@ export function nfsExport(
   const args = ["converge", "--path", path, "--clients", clients.join(" ")];
   const create = { script: "nfs-export.sh", args, timeoutSeconds: 600 } as const;
   return remoteScript(`${host.name}-nfs-export`, { host, create }, opts);
+}
+
+/**
+ * Makes the links through which apps reach folders of a host. There is no `delete` command: it would
+ * keep a dead host in the stack, and the teardown ends the service.
+ */
+export function linkFolders(
+  host: HostTarget,
+  folders: readonly HostFolder[],
+  opts: pulumi.CustomResourceOptions,
+): remote.Command {
+  const byLink = new Map(folders.map(({ link, path }) => [`--${link}`, path]));
+  // Another order of the stack file does not run the command again.
+  const args = ["converge", ...[...byLink].sort().flat()];
+  return remoteScript(`${host.name}-links`, { host, create: { script: "folders.sh", args } }, opts);
 }
 
 /**

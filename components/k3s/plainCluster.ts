@@ -53,6 +53,7 @@ function standingAlone(given: HostSections): HostsConfig {
     hasMetalLb: false,
     hasMonitoring: true,
     appPorts: [],
+    appFolders: [],
     hasSnapshotCopies: hasSnapshotCopies(backups),
     keepers: keepers(backups),
     searched: hasSnapshotCopies(backups) ? reachableHosts(backups) : [],

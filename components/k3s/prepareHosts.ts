@@ -3,7 +3,14 @@ import { bastionOf } from "../../config/sections/hosts";
 import type { HostConfig } from "../../config/schema";
 import { sudoPasswordOf } from "../../config/secrets/values";
 import { siteKey, taintsOf } from "../../config/rules/sites";
-import { forgetHost, Host, limitSudo, nfsExport, type PreparedHost } from "../host/Host";
+import {
+  forgetHost,
+  Host,
+  limitSudo,
+  linkFolders,
+  nfsExport,
+  type PreparedHost,
+} from "../host/Host";
 import { openPorts, renderPortTests, tryPorts } from "../host/ports";
 import { setProxy } from "../host/proxy";
 import { packagesOf, upkeepArgs } from "../host/requirements";
@@ -103,6 +110,9 @@ export function prepareHosts(
       prepared = nfsExport(folder, { parent, dependsOn: [prepared] });
       exported.push(prepared);
     }
+    const folders = config.needs.appFolders.filter((folder) => folder.host === host.name);
+    if (folders.length > 0)
+      prepared = linkFolders(host, folders, { parent, dependsOn: [prepared] });
     const options = { parent, dependsOn: [prepared] };
     if (ssh.sudo === "scripts") limitSudo(host, options);
     const firewall = openPorts(config, host.row, host, options);

@@ -57,7 +57,7 @@ import { mediaBacking } from "./backings";
 import type { Sparse } from "../shared/sparse";
 import type { LoginKeyring } from "../shared/password";
 
-interface MediaToolsArgs extends Pick<MediaStackArgs, "timeZone"> {
+interface MediaToolsArgs extends Pick<MediaStackArgs, "timeZone" | "surroundings"> {
   readonly media: MediaConfig;
   readonly apps: readonly MediaApp[];
   /** Checksum of the secrets that the wiring job uses. The job runs again when it changes. */
@@ -90,7 +90,8 @@ class MediaTools extends ComponentResource {
         new NetworkPolicy(tool, objects.networkPolicy, options),
       ]);
     if (media.wiring.enabled) {
-      const wiring = renderWiring(media, apps, args.wiringChecksum, args.timeZone);
+      const hasOwnHosts = Boolean(args.surroundings?.hosts?.length);
+      const wiring = renderWiring(media, apps, args.wiringChecksum, args.timeZone, hasOwnHosts);
       const prepared = prepare(wiringName, wiring);
       this.wiringJob = new Job(wiringName, wiring.job, {
         ...prepared,
@@ -258,7 +259,7 @@ export class MediaStack extends ComponentResource {
    * the Pulumi state without being deleted.
    */
   private deployWorkloads(
-    { media, ingress, guards, monitoring, timeZone }: MediaStackArgs,
+    { media, ingress, guards, monitoring, timeZone, surroundings }: MediaStackArgs,
     settings: readonly MediaApp[],
     needs: readonly Resource[],
     opts: ResourceOptions,
@@ -291,6 +292,7 @@ export class MediaStack extends ComponentResource {
         apps: settings,
         monitoring,
         timeZone,
+        surroundings,
         wiringChecksum: this.wiringChecksum(settings),
         exportersChecksum: this.secretChecksums.get(exportersName),
       },

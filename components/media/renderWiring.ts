@@ -151,7 +151,7 @@ function plexVolume(apps: readonly MediaApp[]): MountedVolume[] {
 }
 
 /** The wiring job as an app. It may connect to the web ports of the apps only. */
-function wiringApp(media: MediaConfig, apps: readonly MediaApp[]): AppSpec {
+function wiringApp(media: MediaConfig, apps: readonly MediaApp[], hasLinks: boolean): AppSpec {
   // It makes the folders for downloads, and mounts no other volume of the owner.
   const downloads = downloadsFolder(media)?.within;
   const mounts = downloads
@@ -167,7 +167,7 @@ function wiringApp(media: MediaConfig, apps: readonly MediaApp[]): AppSpec {
       scriptsVolume,
       mediaVolume("write"),
       ...plexVolume(apps),
-      ...ownVolumes(mounts, undefined),
+      ...ownVolumes(mounts, undefined, hasLinks),
     ],
     requests: { cpu: "20m", memory: "64Mi" },
     limits: { cpu: "1", memory: "192Mi" },
@@ -193,8 +193,9 @@ export function renderWiring(
   apps: readonly MediaApp[],
   secretChecksum?: Input<string>,
   timeZone?: string,
+  hasOwnHosts = false,
 ) {
-  const app = wiringApp(media, wired(media, apps));
+  const app = wiringApp(media, wired(media, apps), hasOwnHosts);
   const cronJob = renderCronJob({ ...app, timeZone }, media.wiring.schedule);
   return {
     serviceAccount: renderServiceAccount(app),

@@ -1,4 +1,5 @@
 import type { admissionregistration } from "@pulumi/kubernetes/types/input";
+import { withoutLink } from "../../config/hostFolders";
 import { containerLists, type Limit, limitEntries, rightsOf, textsAt } from "./rights";
 import { labelsOf } from "../shared/metadata";
 
@@ -16,7 +17,10 @@ function grantsOf(pods: readonly unknown[]): Record<string, string[]> {
   for (const pod of pods) {
     for (const { name, value } of rightsOf(pod)) {
       const account = accountOf(pod);
-      grants.set(account, (grants.get(account) ?? new Set<string>()).add(`${name}=${value}`));
+      const granted = grants.get(account) ?? new Set<string>();
+      // The version that an earlier release has deployed names a folder without its link, and must
+      // start again if its update fails.
+      grants.set(account, granted.add(`${name}=${value}`).add(`${name}=${withoutLink(value)}`));
     }
   }
   const accounts = [...grants.keys()].sort();

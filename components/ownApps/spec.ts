@@ -85,10 +85,10 @@ function containersWithVolumes(
   name: string,
   row: OwnAppConfig,
   backings: readonly Backing[],
-  { library, web, timeZone }: Surroundings,
+  { library, web, timeZone, hosts = [] }: Surroundings,
 ) {
   const trusts = needsAuthority(row, web);
-  const podVolumes = ownVolumes(mountsOf(name, row), library);
+  const podVolumes = ownVolumes(mountsOf(name, row), library, hosts.length > 0);
   const others = Object.entries(row.sidecars);
   const withVolumes = (named: NamedContainer) => {
     const [sidecar, container] = named;

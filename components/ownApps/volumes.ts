@@ -1,6 +1,7 @@
 import type { core } from "@pulumi/kubernetes/types/input";
 import { type ContainerConfig, deviceOf } from "../../config/apps/container";
 import type { Mount, OwnClaim } from "../../config/apps/volumes";
+import { linkedPath, withSubPath } from "../../config/hostFolders";
 import { nfsStorageClass } from "../platform/csi-driver-nfs/values";
 import { checksum } from "../shared/checksum";
 import type { ClaimSpec, MountedVolume } from "../app/spec";
@@ -21,15 +22,20 @@ export function claimSpec({ claim, size, volume, movesWith }: OwnClaim): ClaimSp
  * neither deletes them nor changes their owner. Their `subPath` is appended to the path, because
  * the kubelet would create a missing `subPath`.
  */
-function sourceOf({ volume, claim }: Mount, library = ""): Omit<core.v1.Volume, "name"> {
+function sourceOf(
+  { volume, claim }: Mount,
+  library = "",
+  hasLinks = false,
+): Omit<core.v1.Volume, "name"> {
   const { nfs = library, hostPath, type, tmpfs, subPath, readOnly } = volume;
   if (claim !== undefined) return { persistentVolumeClaim: { claimName: claim } };
   if (tmpfs !== undefined) return { emptyDir: { medium: "Memory", sizeLimit: tmpfs } };
-  const within = (path: string) =>
-    subPath === undefined ? path : `${path.replace(/\/$/, "")}/${subPath}`;
-  if (hostPath !== undefined) return { hostPath: { path: within(hostPath), type } };
+  if (hostPath !== undefined)
+    return {
+      hostPath: { path: hasLinks ? linkedPath(volume) : withSubPath(hostPath, subPath), type },
+    };
   const [server = "", path = ""] = nfs.split(/:(.*)/s);
-  return { nfs: { server, path: within(path), ...(readOnly && { readOnly }) } };
+  return { nfs: { server, path: withSubPath(path, subPath), ...(readOnly && { readOnly }) } };
 }
 
 /** An entry of `volumes` in the pod. */
@@ -41,15 +47,20 @@ export interface OwnVolume extends Required<MountedVolume> {
  * The volumes of an app's containers. A claim is in the pod once, however often it is mounted.
  *
  * @param library the media stack's library, as `<server>:<path>`.
+ * @param hasLinks whether the hosts are Bramble's, which have a link for each folder.
  */
-export function ownVolumes(mounts: readonly Mount[], library: string | undefined): OwnVolume[] {
+export function ownVolumes(
+  mounts: readonly Mount[],
+  library: string | undefined,
+  hasLinks?: boolean,
+): OwnVolume[] {
   return mounts.map((of, index) => {
     const { claim, mountPath, volume } = of;
     const first = claim === undefined ? index : mounts.findIndex((one) => one.claim === claim);
     const subPath = claim === undefined ? undefined : volume.subPath;
     return {
       of,
-      volume: { name: `data-${first}`, ...sourceOf(of, library) },
+      volume: { name: `data-${first}`, ...sourceOf(of, library, hasLinks) },
       mount: { mountPath, ...(subPath && { subPath }), ...(volume.readOnly && { readOnly: true }) },
     };
   });

@@ -15,6 +15,8 @@ const scriptPaths = {
   "preflight.sh": "host/scripts/preflight.sh",
   "prepare.sh": "host/scripts/prepare.sh",
   "data-disk.sh": "host/scripts/data-disk.sh",
+  "disks.sh": "host/scripts/disks.sh",
+  "folders.sh": "host/scripts/folders.sh",
   "firewall.sh": "host/scripts/firewall.sh",
   "ports.sh": "host/scripts/ports.sh",
   "reboot.sh": "host/scripts/reboot.sh",

@@ -9,6 +9,7 @@ import {
   textsAt,
   valuesAt,
 } from "../../components/namespace/rights";
+import { withoutLink } from "../../config/hostFolders";
 import type { Plan } from "./plan";
 import { appsNamespace } from "../../catalogue/network";
 
@@ -33,7 +34,7 @@ function volumeRights(pod: unknown, volume: unknown): string[] {
     ...textsAt(volume, "hostPath.path").map((path) =>
       path.startsWith("/dev/")
         ? `uses the device ${path} of its host`
-        : `${access} ${path} of its host`,
+        : `${access} ${withoutLink(path)} of its host`,
     ),
     ...textsAt(volume, "nfs.server").map(
       (server) => `${access} the NFS folder ${server}:${textAt(volume, "nfs.path")}`,

@@ -143,8 +143,8 @@ export const slots: readonly Slot[] = [
   of("engine")("expiry", 18, "brokenChange expiry", { formerly: ["broken-change"] }),
   of("engine")(
     "programs",
-    8,
-    "stackFile policy waits continueOnError failures withExamples inlineErrors",
+    10,
+    "stackFile identity policy waits continueOnError failures withExamples inlineErrors",
   ),
   of("engine")("keys", 14, "keys authority copy"),
   of("hosts")("first-contact", 7, "first-contact card one-host"),
@@ -181,14 +181,14 @@ export const slots: readonly Slot[] = [
   of("backups")("destinations", 19, "connections power refusals snapshots sample slow"),
   of("backups")("timeline", 1, "download timeline"),
   of("backups")("full-volumes", 3, "room logs"),
-  of("backups")("chores", 10, "folder moves removed"),
+  of("backups")("chores", 12, "folder moves ownExport removed"),
   of("backups")("untidy-data", 2, "programs untidy postgres"),
   of("backups")("valkey", 1, "valkey"),
   of("backups")("dump-scripts", 7, "dumps"),
   of("scripts")(
     "host-scripts",
     10,
-    `edge gluetun k3s-certificates k3s-copies k3s-first-start k3s-install k3s-power k3s-restore k3s-secrets-key k3s-server k3s-teardown kubectl nfs-export operations preflight
+    `edge folders gluetun k3s-certificates k3s-copies k3s-first-start k3s-install k3s-power k3s-restore k3s-secrets-key k3s-server k3s-teardown kubectl nfs-export operations preflight
     prepare remote send ssh-ca store time-zones ups with-api/admission with-api/dead-host with-api/drift with-api/new-addresses with-api/nodes with-api/volumes`,
   ),
   of("scripts")("commands", 23, "states/commands states/slow-api"),

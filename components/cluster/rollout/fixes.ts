@@ -62,6 +62,10 @@ const fixes: readonly (readonly [says: RegExp, fix: string])[] = [
     "the cluster lacks this storage class: see bramble:storage",
   ],
   [
+    /hostPath type check failed: \/var\/lib\/bramble\/folders\//,
+    `the host in \`node\` lacks this folder, or its disk is not mounted: see ${manualPage("components/storage.md#if-a-disk-is-missing")}`,
+  ],
+  [
     /hostPath type check failed/,
     "the host in `node` lacks this folder or device: correct the path, or create or plug it in",
   ],

@@ -2,9 +2,12 @@
 # Exports one directory of this host by NFS to the hosts of the cluster. Data in it is never touched.
 # Usage: nfs-export.sh check|converge --path PATH --clients 'ADDRESS ADDRESS'
 source "$(dirname "$0")/lib.sh"
+source "$(dirname "$0")/disks.sh"
 
 readonly exports_file=/etc/exports.d/bramble.exports
 readonly settings_file=/etc/nfs.conf.d/bramble.conf
+# It leads to the mount point of the folder's disk, whose own name may not fit into an option.
+readonly disk_link=$state_dir/nfs-disk
 
 # Debian's nfs.conf replaces the groups that a client sends with those of the host's own accounts.
 # A pod would then lose its fsGroup, and with it the right to write to its volume.
@@ -19,11 +22,11 @@ restart_mountd() {
   exportfs -f
 }
 
-# exports(5) takes what would end a path in octal.
+# exports(5) takes what would end a path in octal. Usage: exports_text PATH CLIENTS MORE_OPTIONS
 exports_text() {
   local path client clients=""
   path=$(sed 's/\\/\\134/g; s/ /\\040/g; s/\t/\\011/g; s/"/\\042/g; s/#/\\043/g' <<<"$1")
-  for client in $2; do clients="$clients $client(rw,sync,no_subtree_check,no_root_squash)"; done
+  for client in $2; do clients="$clients $client(rw,sync,no_subtree_check,no_root_squash$3)"; done
   printf '%s%s\n' "$path" "$clients"
 }
 
@@ -46,7 +49,15 @@ main() {
   local -A option=()
   read_options option "${@:2}"
   lock
-  local path=${option[path]} before
+  local path=${option[path]} before real disk guard=""
+  real=$(realpath --canonicalize-missing "$path")
+  note_disk "$real"
+  if is_away "$disk"; then fail "storage.nfs.path: $(away_line "$path" "$disk")"; fi
+  # With `mountpoint`, clients wait while the disk is away. mountd may overlook a mount within one file system.
+  if [[ -n $disk && $(stat -c %d "$disk/.") != $(stat -c %d "$disk/..") ]]; then
+    install_link "$disk" "$disk_link"
+    guard=",mountpoint=$disk_link/."
+  fi
   if [[ ! -d $path ]]; then
     if change "create $path"; then (umask 022 && mkdir -p "$path"); fi
   elif [[ $(disk_kind "$path") == sd ]]; then
@@ -60,7 +71,7 @@ main() {
   settings_text | install_text "$settings_file" 0644
   take_effect "$before" nfs-mountd restart_mountd
   before=$changes
-  exports_text "$path" "${option[clients]}" | install_text "$exports_file" 0644
+  exports_text "$path" "${option[clients]}" "$guard" | install_text "$exports_file" 0644
   [[ $changes -gt $before ]] || is_exported "$path" "${option[clients]}" ||
     change "export $path" "NFS export $path" missing exported || true
   take_effect "$before" nfs-server export_all "$path" "${option[clients]}"

@@ -208,6 +208,7 @@ teardown() {
   rm -f "$wanted_rules"
   close_firewall ""
   forget_proxy
+  keep_unit bramble-folders.service ""
   keep_figures ""
   keep_certificates ""
   rm -f "$state_dir/metrics/bramble-host.prom"

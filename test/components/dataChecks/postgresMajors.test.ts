@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
-import { ownAppSpecs } from "../../../components/ownApps/spec";
+import { ownAppSpec } from "../../../components/ownApps/spec";
 import { renderDeployment } from "../../../components/app/renderWorkloads";
 import { renderCluster } from "../../../components/platform/postgres/renderPostgres";
+import { enabledApps } from "../../../config/apps/schema";
 import { postgresSettings } from "../../../config/derived";
 import { parseConfig } from "../../../config/read/parse";
 import { comparePostgres } from "../../../components/dataChecks/postgresMajors";
@@ -18,7 +19,9 @@ async function change(before: Sections, after: Sections, status?: object): Promi
   const config = configOf(before);
   const objects: Record<string, object> = {
     "/apis/apps/v1/namespaces/apps/deployments": {
-      items: ownAppSpecs(config.apps).map((one) => renderDeployment(one)),
+      items: Object.entries(enabledApps(config.apps)).map(([name, row]) =>
+        renderDeployment(ownAppSpec(config.apps, name, row, [], { hosts: config.hosts })),
+      ),
     },
     "/apis/postgresql.cnpg.io/v1/namespaces/postgres/clusters/postgres": {
       ...renderCluster(postgresSettings(config)),

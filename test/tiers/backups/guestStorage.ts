@@ -18,16 +18,16 @@ let count = 0;
 const newName = () => `storage-${++count}`;
 
 /** Runs nfs-export.sh. A STAND-IN for systemctl restarts mountd, and says yes to all else. */
-export function exportAsBramble(guest: NfsGuest): void {
+export function exportAsBramble(guest: NfsGuest, FOLDER = "/srv/own"): void {
   const SYSTEMCTL = `#!/bin/sh
     [ "$*" = "restart nfs-mountd.service" ] || exit 0
     read -r pid </run/mountd.pid; kill $pid
     rpc.mountd -F -N 3 >/dev/null 2>&1 9>&- & echo $! >/run/mountd.pid`;
   guest.sh(
     `cd /usr/local/sbin; echo "$SYSTEMCTL" >systemctl; chmod 755 systemctl
-    cp "$FROM"/{remote/scripts/lib.sh,host/scripts/nfs-export.sh} .
-    bash nfs-export.sh converge --path /srv/own --clients 127.0.0.1`,
-    { SYSTEMCTL, FROM: join(projectDirectory, "components") },
+    cp "$FROM"/{remote/scripts/lib.sh,host/scripts/{disks,nfs-export}.sh} .
+    bash nfs-export.sh converge --path "$FOLDER" --clients 127.0.0.1`,
+    { SYSTEMCTL, FOLDER, FROM: join(projectDirectory, "components") },
   );
 }
 

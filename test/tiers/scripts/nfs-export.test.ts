@@ -79,6 +79,21 @@ describe("nfs-export.sh", () => {
   );
 
   it(
+    "makes no folder on the system disk while the disk that holds it is away",
+    onHost((host) => {
+      host.sh("mount --mkdir -t tmpfs disk /mnt/ssd");
+      succeeded(exporting(host, "converge", "/mnt/ssd/nfs"));
+      host.sh("umount /mnt/ssd");
+      const { code, stderr } = exporting(host, "converge", "/mnt/ssd/nfs");
+      assert.deepEqual([code, host.exists("/mnt/ssd/nfs")], [1, false]);
+      assert.match(
+        stderr,
+        /storage\.nfs\.path: \S+ is on the disk at \/mnt\/ssd, which is not mounted/,
+      );
+    }),
+  );
+
+  it(
     "is not held up by a broken export of somebody else, but fails without its own",
     onHost((host) => {
       host.write("/etc/exports", "/mnt/unplugged 192.0.2.99(rw,no_subtree_check)\n");

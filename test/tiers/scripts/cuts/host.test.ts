@@ -20,6 +20,13 @@ describe("a power cut at every step of", () => {
   it("installing the scripts where sudo is limited", () =>
     cutAtEveryStep({ before: older, commands: ["bundle.sh install </srv/bundle"] }));
 
+  it("linking the folders of apps", () =>
+    cutAtEveryStep({
+      before: (host) => host.sh("mkdir /mnt/disk/films"),
+      commands: ["folders.sh converge --films /mnt/disk/films"],
+      afterAll: (host) => host.sh("grep -x /mnt/disk /var/lib/bramble/disks"),
+    }));
+
   it("prepare", () =>
     cutAtEveryStep({
       before: (host) => {

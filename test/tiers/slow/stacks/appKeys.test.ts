@@ -159,7 +159,13 @@ describe("what an app can say", () => {
     const { volumes = [], containers, nodeSelector } = pod("photos");
     assert.deepEqual(volumes.slice(0, 5), [
       { name: "data-0", nfs: { server: "nas.lan", path: "/export/photos", readOnly: true } },
-      { name: "data-1", hostPath: { path: "/srv/photos/2026", type: "Directory" } },
+      {
+        name: "data-1",
+        hostPath: {
+          path: "/var/lib/bramble/folders/b3ccf3140934/srv/photos/2026",
+          type: "Directory",
+        },
+      },
       {
         name: "data-2",
         nfs: {
