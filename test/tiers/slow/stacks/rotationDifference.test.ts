@@ -191,7 +191,7 @@ const touched: Partial<Record<InventoryName, readonly [Sections, string[] | "eve
     { ...onHostsAlone, network: { ...own.network, proxy: { url: "http://proxy.lan:3128" } } },
     [...onHosts("proxy", "apt-proxy", "proxy.env", ...restart), "pi-4-home"],
   ],
-  kubeconfig: [existingCluster, ["cluster", "media-volumes"]],
+  kubeconfig: [existingCluster, ["backup-before-destroy", "cluster", "media-volumes"]],
   registryCredentials: [onHostsAlone, [...onHosts("registries", ...restart), "pi-4-home"]],
   snapshotS3AccessKey: [
     own,
