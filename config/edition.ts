@@ -1,6 +1,7 @@
 // A stack file that leaves a key out means the default of the release that it was written for. So a
 // new default must not reach a stack of an earlier release before `bramble migrate` has seen it.
 import { z } from "zod";
+import { retainingClass } from "../catalogue/storageClasses";
 import { problem, type Problem, valueAt } from "./problems/problems";
 import { complaint } from "./values/fields";
 import { defaultTimeZone } from "./values/timeZones";
@@ -26,6 +27,8 @@ interface FormerDefault {
   readonly is: string;
   /** What still changes for a stack that keeps the former value. */
   readonly effect: string;
+  /** Whether the default has applied to a stack with these settings. Unset: to every stack. */
+  readonly applies?: (values: Values) => boolean;
 }
 
 const formerDefaults: readonly FormerDefault[] = [
@@ -35,13 +38,23 @@ const formerDefaults: readonly FormerDefault[] = [
     is: defaultTimeZone,
     effect: "your own apps get it as TZ too, and restart once",
   },
+  {
+    path: "media.storage.configClass",
+    was: "nfs-client",
+    is: retainingClass,
+    effect: "the settings of the media apps stay where they are",
+    applies: (values) => valueAt(values, ["media", "enabled"]) !== false,
+  },
 ];
 
 /** The former defaults that these settings rely on, if an earlier release has deployed them. */
 export const formerDefaultsIn = (values: Values): FormerDefault[] =>
   values["edition"] === presentEdition
     ? []
-    : formerDefaults.filter(({ path }) => (valueAt(values, path.split(".")) ?? null) === null);
+    : formerDefaults.filter(
+        ({ path, applies }) =>
+          (valueAt(values, path.split(".")) ?? null) === null && applies?.(values) !== false,
+      );
 
 export const runMigrate = "run bramble migrate --stack <stack>";
 

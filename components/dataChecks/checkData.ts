@@ -14,6 +14,7 @@ import { onFormerNfsServers } from "./nfsServers";
 import { lostVolumes } from "../volumeMoves/lostNfs";
 import { refusedMoves } from "../volumeMoves/VolumeMoves";
 import { refusedCharts } from "../platform/refusedCharts";
+import { refusedSettingsClass } from "../media/settingsClass";
 import { refusedPins } from "./pinnedClaims";
 
 /**
@@ -39,6 +40,7 @@ export async function checkData(config: Config, api: Api): Promise<string[]> {
   errors.push(...emptyStarts);
   // The run keeps that data in use, so it must not also say how to delete it.
   const warnings = emptyStarts.length > 0 ? [] : [...leftovers];
+  errors.push(...(await refusedSettingsClass(config, api)));
   errors.push(...(await refusedPins(api, wantedClaims(workloads), gone)));
   warnings.push(...postgres.warnings, ...(await onFormerNfsServers(config, api)));
   if (config.cluster.source === "existing") {

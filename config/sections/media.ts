@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { retainingClass } from "../../catalogue/storageClasses";
 import { type MediaAppName, mediaAppNames } from "../../catalogue/media/mediaApps";
 import {
   container,
@@ -218,11 +219,11 @@ export const media = z.strictObject({
       mediaSize: quantity.default("10Ti").describe("Size of claim `media-storage`."),
       configClass: z
         .string()
-        .default("nfs-client")
+        .default(retainingClass)
         .describe(
-          "Class of claim `media-configs`. `local-path-retain`: on the host's own disk, kept when the claim goes; with `local-path` the data goes with a claim that somebody deletes.",
+          "Class of the apps' settings and SQLite databases. On the hosts' disks, each app has a claim of its own. With any other class, such as `nfs-client`, all share the claim `media-configs`.",
         ),
-      configSize: quantity.default("50Gi").describe("Size of claim `media-configs`."),
+      configSize: quantity.default("50Gi").describe("Size of each claim with settings."),
       discardVolumes: z
         .boolean()
         .default(false)
@@ -231,7 +232,7 @@ export const media = z.strictObject({
         ),
     })
     .prefault({})
-    .describe("The two claims of the stack."),
+    .describe("The claims of the stack."),
   volumes: z
     .record(absolutePath, sharedVolume)
     .default({})

@@ -1,7 +1,6 @@
 import { parse, stringify } from "yaml";
 import { z } from "zod";
 import { k3sDefaults } from "../../catalogue/k3s";
-import { retainingClass } from "../../catalogue/storageClasses";
 import { formatAddress, overlaps, parseRange } from "../../config/values/addresses";
 import { address, addressRange, dnsName } from "../../config/values/fields";
 import { quotedForGo } from "../../config/read/goYaml";
@@ -151,11 +150,7 @@ export async function stackTextFrom(
       ? `  bramble:media:
     enabled: false`
       : `  bramble:storage:
-    nfs: { server: ${asText(nas[0])}, path: ${nas[1] ?? ""} }
-  bramble:media:
-    storage: # the apps' SQLite databases are not safe on NFS, so they stay on the hosts
-      configClass: ${retainingClass}
-      configSize: 5Gi`;
+    nfs: { server: ${asText(nas[0])}, path: ${nas[1] ?? ""} }`;
   const router =
     network && hosts.every((host) => isIn(network.subnet, host))
       ? `\n    subnet: ${network.subnet}\n    gateway: ${network.gateway}`

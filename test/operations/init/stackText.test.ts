@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { media } from "../../../config/sections/media";
 import { parse } from "yaml";
 import { k3sDefaults } from "../../../catalogue/k3s";
 import { parseConfig } from "../../../config/read/parse";
@@ -48,8 +49,9 @@ describe("operations/init/stackText", () => {
   });
 
   it("keeps the databases of the media apps off the NAS", async () => {
-    const { "bramble:media": media } = await configOf({ 6: "nas.lan:/media" });
-    assert.match(JSON.stringify(media), /"storage":\{"configClass":"local-path-retain"/);
+    const { "bramble:media": written } = await configOf({ 6: "nas.lan:/media" });
+    const { enabled, storage } = media.parse(written ?? {});
+    assert.deepEqual([enabled, storage.configClass], [true, "local-path-retain"]);
   });
 
   it("writes down the network of this machine only if the hosts are on it", async () => {

@@ -115,6 +115,26 @@ describe("bramble migrate", () => {
       assert.deepEqual([again.text, again.said], [text, "nothing to migrate; no changes made\n"]);
     }));
 
+  for (const [media, wanted] of [
+    ["{}", "nfs-client"],
+    ["{ storage: { configClass: local-path } }", "local-path"],
+    ["{ enabled: false }", "local-path-retain"],
+  ] as const)
+    it(`has the media apps' settings in ${wanted} after media: ${media}`, () => {
+      const nas = "  bramble:storage: { nfs: { server: nas.lan, path: /media } }\n";
+      const file = deployed(`${nas}  bramble:cluster: { timeZone: CET }\n  bramble:media: ${media}\n`);
+      return withFiles({ "Pulumi.home.yaml": file }, async (directory) => {
+        const check = () => {
+          requireDeployable("home", directory);
+        };
+        if (wanted === "nfs-client") assert.throws(check, /configClass: is not set, .* migrate/);
+        else check();
+        const { code, config } = await migrated(directory);
+        assert.deepEqual([code, config.media.storage.configClass], [0, wanted]);
+        check();
+      });
+    });
+
   for (const [name, file] of Object.entries({
     "an environment of Pulumi ESC": `environment: [home]\n${deployed(noMedia)}`,
     "no keyring": deployed(noMedia).replace(/ {2}bramble:keyring:\n.*\n/, ""),

@@ -93,7 +93,10 @@ export async function apply(
     return value === undefined ? [] : [[`bramble:${name}`, value]];
   });
   const { timeZone } = JSON.parse(config["bramble:cluster"] ?? "{}") as Fields;
-  const stackMedia = JSON.parse(config["bramble:media"] ?? "{}") as Fields;
+  // This cluster has no class on its own disks.
+  const stackMedia = merged(JSON.parse(config["bramble:media"] ?? "{}"), {
+    storage: { configClass: "nfs-client" },
+  });
   return program(lab, {
     folder: join(labFolder(lab), "program"),
     secretKeys: ["bramble:kubeconfig"],
