@@ -97,7 +97,7 @@ export const claims: Readonly<Record<string, string>> = {
   "components/platform/monitoring/": monitoring,
   "components/platform/ory/": "migration plans",
   "components/platform/postgres/": "plans replica migration core",
-  "components/platform/tracing/": "plans monitoring",
+  "components/platform/tracing/": "full-volumes plans monitoring",
   "components/platform/traefik/": doors,
   "components/platform/valkey/": "valkey plans existing core",
   "components/platform/webCalls": "plans home-alerts",

@@ -1,8 +1,11 @@
+import { join } from "node:path";
 import { stringify } from "yaml";
 import { imageReference, images } from "../../../catalogue/images";
 import type { Config } from "../../../config/schema";
 import type { AppSpec } from "../../app/spec";
 import { leastPrivilege } from "../../shared/podSecurity";
+import { resources } from "../../shared/resources";
+import { renderSizeLimit } from "../sizeLimitContainer";
 
 export const tracingNamespace = "tracing";
 
@@ -85,6 +88,15 @@ export function jaegerConfig({ retention }: TracingSettings) {
   };
 }
 
+const mount = { name: "data", mountPath: dataPath };
+
+/** The sidecar that keeps Jaeger's volume within a size. It goes on while Jaeger crashes. */
+export const traceLimitContainer = (size: string) => ({
+  ...renderSizeLimit(join(__dirname, "container", "trace-limit.sh"), mount, size),
+  restartPolicy: "Always",
+  resources: resources("5m", "8Mi", "32Mi"),
+});
+
 /** Jaeger with all its components in one pod. */
 export function jaegerService(settings: TracingSettings): AppSpec {
   return {
@@ -112,10 +124,12 @@ export function jaegerService(settings: TracingSettings): AppSpec {
     files: { "/etc/jaeger/config.yaml": stringify(jaegerConfig(settings)) },
     volumes: [
       {
-        volume: { name: "data", persistentVolumeClaim: { claimName: jaegerName } },
+        volume: { name: mount.name, persistentVolumeClaim: { claimName: jaegerName } },
         mount: { mountPath: dataPath },
       },
     ],
+    // The sidecar has to end Jaeger's process.
+    pod: { shareProcessNamespace: true, initContainers: [traceLimitContainer(settings.storage)] },
     claims: [{ name: jaegerName, size: settings.storage, accessMode: "ReadWriteOnce" }],
     requests: { cpu: "20m", memory: "96Mi" },
     limits: { memory: "512Mi" },
