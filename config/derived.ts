@@ -3,6 +3,7 @@ import { defaultTimeZone, establishedZone, presentZone } from "./values/timeZone
 import { databaseName } from "./apps/schema";
 import { hasBackedUpVolume } from "./apps/volumes";
 import { type DestinationConfig, destinationKinds } from "./sections/destination";
+import { hasGrafanaVolume } from "./sections/grafana";
 import type { HostConfig } from "./sections/hosts";
 import { manualPage } from "./problems/manual";
 import type { Config } from "./schema";
@@ -103,7 +104,10 @@ export function hasObjectBackups({ cluster, ops }: Config): boolean {
   return cluster.source === "existing" && ops.appBackups.objects;
 }
 
-/** Whether the stack has volumes or databases to back up. */
+/**
+ * Whether the stack's apps have volumes or databases to back up. Grafana's volume does not count:
+ * every stack has it, and nobody should have to turn off the backups of later apps for it.
+ */
 export function hasData(config: Config): boolean {
   return (
     config.media.enabled ||
@@ -115,7 +119,8 @@ export function hasData(config: Config): boolean {
 
 /** Whether the stack has anything to back up besides etcd. */
 export function wantsAppBackups(config: Config): boolean {
-  return config.ops.appBackups.enabled && (hasObjectBackups(config) || hasData(config));
+  const hasAny = hasObjectBackups(config) || hasData(config) || hasGrafanaVolume(config.platform);
+  return config.ops.appBackups.enabled && hasAny;
 }
 
 /** Configured destination of the apps' backups; `undefined` if there is none. */

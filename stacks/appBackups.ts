@@ -6,6 +6,7 @@ import { createObjectReader } from "../components/backup/objectReader";
 import { destinationOf } from "../components/backup/places";
 import { argoCdNamespace } from "../components/gitops/renderApplication";
 import type { NamespaceServices } from "../components/appNamespace/prepareNamespace";
+import type { Monitoring } from "../components/platform/monitoring/Monitoring";
 import { childOptions, type ClusterScope } from "../components/shared/options";
 import { appBackupDestination, hasObjectBackups } from "../config/derived";
 import { keyringKeys } from "./loadSettings";
@@ -27,6 +28,7 @@ export function appBackups(
     Pick<NamespaceServices, "kubectl" | "guards"> & {
       readonly ready: readonly Resource[];
       readonly argoCd?: Resource | undefined;
+      readonly monitoring?: Monitoring | undefined;
     },
   keyring: Keyring,
 ): AppBackups {
@@ -57,6 +59,9 @@ export function appBackups(
     ),
   );
   backups.letResume(argoCdNamespace(config), [...applications], [base.argoCd ?? []].flat());
+  // The release does not wait for these jobs, so that Prometheus starts while their place is away.
+  const monitoring = base.monitoring?.chart.namespace;
+  if (monitoring) backups.protect(pods.grafana.namespace, [monitoring]);
   if (hasObjectBackups(config) && namespaces.length > 0)
     backups.protect(pods.objectBackups.namespace, createObjectReader(guards, options));
   return backups;

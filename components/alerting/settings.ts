@@ -13,7 +13,7 @@ import { postgresScrape } from "../platform/postgres/renderPostgres";
 import { jaegerScrape, tracingAddresses } from "../platform/tracing/jaeger";
 import { hasAppBackups, usedServices } from "../../config/derived";
 import { hasSnapshotCopies } from "../../config/keepers";
-import { mayKeepDatabase } from "../../config/sections/grafana";
+import { grafanaVolume } from "../platform/monitoring/grafanaStorage";
 import { usualCopies } from "../../config/sections/k3s";
 import { valueAt } from "../../config/problems/problems";
 import type { Config } from "../../config/schema";
@@ -69,7 +69,7 @@ export function monitoringSettings(
     retention: monitoring.retention ?? "10d",
     storage: monitoring.storage ?? "20Gi",
     passwordSince: config.secrets.rotated.grafanaPassword,
-    mayKeepDatabase: mayKeepDatabase(config.platform),
+    grafanaStorage: { volume: grafanaVolume(config.platform), isBackedUp: hasAppBackups(config) },
     login: loginSettings(config),
     etcdEndpoints,
     lokiUrl: logging.enabled ? lokiUrl : undefined,

@@ -77,6 +77,8 @@ export interface DeclaredApp extends Relations {
   readonly tags: readonly string[];
   /** Those of them that it only reads. */
   readonly reads: readonly string[];
+  /** The name of its Deployment or CronJob. Default: its own. */
+  readonly controllerName?: string | undefined;
   /** The app is a Helm release of this name. */
   readonly isRelease?: boolean;
   /** API path of the Argo CD Application that delivers it. */
@@ -206,12 +208,12 @@ export async function livePods(api: Api, app: Controller): Promise<Pod[]> {
 }
 
 function isControllerOf(
-  { name, namespace, isRelease }: DeclaredApp,
+  { name, namespace, isRelease, controllerName = name }: DeclaredApp,
   { metadata, spec }: Controller,
 ) {
   if (metadata.namespace !== namespace) return false;
   if (isRelease) return !spec.jobTemplate && isOfRelease({ metadata }, name);
-  return [name, `${name}-canary`].includes(metadata.name);
+  return [controllerName, `${name}-canary`].includes(metadata.name);
 }
 
 /** Reads the backed-up data in the cluster, and all apps that the stack file or the cluster has. */

@@ -56,6 +56,7 @@ function declaredApps(config: Config): DeclaredApp[] {
       ...related,
       tags: used.map(({ tag }) => tag),
       reads: read.map(({ tag }) => tag),
+      controllerName: own?.controller?.split("/")[1],
       isRelease: own !== undefined && own.controller === undefined,
       application: own?.application && applicationPath(argoCdNamespace(config), own.application),
     };
@@ -65,7 +66,7 @@ function declaredApps(config: Config): DeclaredApp[] {
 export function guardedStack(config: Config): GuardedStack {
   const workloads = stackWorkloads(config);
   const ofApps = workloads.filter(
-    (one) => !one.service && one.pods.some(({ controller }) => controller),
+    (one) => !one.service && !one.isOfPlatform && one.pods.some(({ controller }) => controller),
   );
   return {
     apps: ofApps.flatMap((one) => one.pods.map(({ app }) => `${one.namespace}/${app}`)),

@@ -29,6 +29,7 @@ import { nodeLocalClasses } from "../../catalogue/storageClasses";
 import { mediaAppSettings, mediaClaims, mediaLabels } from "../media/mediaSettings";
 import { mediaClaim } from "../../catalogue/media/definition";
 import { mariadbImage } from "../platform/mariadb/renderMariadb";
+import { grafanaObjectName, grafanaVolume } from "../platform/monitoring/grafanaStorage";
 import { postgresImage } from "../platform/postgres/renderPostgres";
 import { valkeyVolume } from "../platform/valkey/values";
 import { idsOf } from "../../config/apps/container";
@@ -64,6 +65,8 @@ export interface Workload {
   readonly namespace: string;
   /** Set for a backing service. */
   readonly service?: ServiceName;
+  /** It is part of a chart of the platform, which also makes its claims and its routes. */
+  readonly isOfPlatform?: true;
   readonly pods: readonly AppPods[];
   readonly routes: readonly Route[];
   /** Its claims, backed up or not. */
@@ -328,6 +331,14 @@ function emptyWorkload(namespace: string, name: string): Workload {
   return { namespace, prefix: `${name}-`, pods: [], routes: [], claims: [], backedUp: [] };
 }
 
+function grafanaWorkloads({ platform }: Config): Workload[] {
+  const volume = grafanaVolume(platform);
+  if (volume === undefined) return [];
+  const own = [{ app: volume.app, controller: `deployment/${grafanaObjectName}` }];
+  const usual = emptyWorkload(pods.grafana.namespace, volume.app);
+  return [{ ...usual, isOfPlatform: true, pods: own, backedUp: [volume] }];
+}
+
 /** The backup of all objects of an existing cluster, of whose etcd Bramble takes no snapshots. */
 const objectsWorkload: Workload = {
   ...emptyWorkload(pods.objectBackups.namespace, "objects"),
@@ -354,6 +365,7 @@ export function stackWorkloads(config: Config): readonly Workload[] {
     ...(hasObjectBackups(config) ? [objectsWorkload] : []),
     ...ownReleases(config).map(releaseWorkload),
     ...ifUsed("hydra", "oathkeeper"),
+    ...grafanaWorkloads(config),
   ];
   cache.set(config, all);
   return all;

@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { z } from "zod";
 import { valueAt } from "../problems/problems";
-import { keepsDatabase, shippedSources } from "../sections/grafana";
+import { shippedSources } from "../sections/grafana";
 import type { PlatformConfig } from "../sections/platform";
 import { isObject, type JsonObject, objectsIn } from "./formats";
 
@@ -16,8 +16,6 @@ export interface DataSource {
 /** The data sources that a dashboard can use. */
 export interface DataSources {
   readonly listed: readonly DataSource[];
-  /** Whether Grafana keeps data sources that people add by hand. */
-  readonly mayHaveOthers: boolean;
 }
 
 /** The entries of a list that have a form. */
@@ -48,7 +46,7 @@ export function stackDataSources(platform: PlatformConfig): DataSources {
     type,
     uid: uid ?? uidOfName(name),
   }));
-  return { listed: [...shipped, ...own], mayHaveOthers: keepsDatabase(platform) };
+  return { listed: [...shipped, ...own] };
 }
 
 /** The names and uids of what every Grafana has. */
@@ -113,7 +111,8 @@ function substitute(id: string, type: string | undefined, sources: DataSources) 
   const fix = "list it in platform.monitoring.values.grafana.additionalDataSources";
   const lack = `uses the data source ${id}${type ? ` (${type})` : ""}, which the stack file lacks`;
   if (source === undefined) return { warning: `${lack}: ${fix}` };
-  const isGuess = candidates.length > 1 || (sources.mayHaveOthers && !id.startsWith("$"));
+  // Unless it is an export's placeholder, it may name a data source that was added in Grafana.
+  const isGuess = candidates.length > 1 || !/^\$|-\d+$/.test(id);
   if (!isGuess) return { source };
   const choices = `write the uid ${candidates.map(({ uid }) => uid).join(" or ")} in its place`;
   return { source, warning: `${lack}, so it gets ${source.name}: ${choices}, or ${fix}` };

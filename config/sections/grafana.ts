@@ -20,32 +20,41 @@ const namesDatabaseServer = (grafana: unknown) =>
     ),
   );
 
-/** Whether Grafana's database is on a volume or a server. Otherwise each pod starts an empty one. */
-export function keepsDatabase({ monitoring }: PlatformConfig): boolean {
-  const at = (...path: string[]) => valueAt(monitoring.values, ["grafana", ...path]);
-  const inIni = ["url", "host"].some((key) => at("grafana.ini", "database", key) !== undefined);
-  return at("persistence", "enabled") === true || inIni || namesDatabaseServer(at());
+const valueOf = ({ monitoring }: PlatformConfig, ...path: string[]) =>
+  valueAt(monitoring.values, ["grafana", ...path]);
+
+export const hasGrafana = (platform: PlatformConfig): boolean =>
+  platform.monitoring.enabled && valueOf(platform, "enabled") !== false;
+
+/** Whether the user's values put Grafana's database on a server, or into a file of their choice. */
+function hasOwnDatabase(platform: PlatformConfig): boolean {
+  const inIni = (key: string) => valueOf(platform, "grafana.ini", "database", key) !== undefined;
+  return ["url", "host", "path"].some(inIni) || namesDatabaseServer(valueOf(platform));
 }
 
-/**
- * Whether Grafana may find an earlier database. The values do not show whether variables from a
- * Secret name a server, or whether a mounted folder holds the database.
- */
-export function mayKeepDatabase(platform: PlatformConfig): boolean {
-  const at = (key: string) => valueAt(platform.monitoring.values, ["grafana", key]);
-  const unseen = ["envFromSecret", "envFromSecrets", "envFromConfigMaps", "extraVolumeMounts"];
-  return keepsDatabase(platform) || unseen.some((key) => at(key) !== undefined);
+/** Whether Bramble gives Grafana a volume. The values that rule it out are those of its chart. */
+export function hasGrafanaVolume(platform: PlatformConfig): boolean {
+  const at = (...path: string[]) => valueOf(platform, ...path);
+  const isOnePod = Number(at("replicas") ?? 1) <= 1 && at("autoscaling", "enabled") !== true;
+  const isDeployment = at("useStatefulSet") !== true && (at("persistence", "type") ?? "pvc") === "pvc";
+  return (
+    hasGrafana(platform) &&
+    at("persistence", "enabled") !== false &&
+    isOnePod &&
+    isDeployment &&
+    !hasOwnDatabase(platform)
+  );
 }
 
-/** Grafana asks the login server only at a sign-in, so only an empty database ends sessions. */
+/** Grafana asks the login server only at a sign-in, and Bramble ends sessions only in its volume. */
 export function sessionWarnings(platform: PlatformConfig): Problem[] {
-  const { monitoring, ingress } = platform;
   const key = "login_maximum_lifetime_duration";
-  const limit = valueAt(monitoring.values, ["grafana", "grafana.ini", "auth", key]);
-  const hasUsers = monitoring.enabled && ingress.authentication.type === "users";
+  const hasUsers = hasGrafana(platform) && platform.ingress.authentication.type === "users";
   return when(
-    hasUsers && keepsDatabase(platform) && limit === undefined,
+    hasUsers &&
+      hasOwnDatabase(platform) &&
+      valueOf(platform, "grafana.ini", "auth", key) === undefined,
     "platform.monitoring.values.grafana",
-    `keeps Grafana's database, so a user whom you remove stays signed in for up to 30 days: shorten that with \`grafana.ini: { auth: { ${key}: 1d } }\`, and delete such a user in Grafana too`,
+    `gives Grafana a database of your own, so a user whom you remove stays signed in for up to 30 days: shorten that with \`grafana.ini: { auth: { ${key}: 1d } }\`, and delete such a user in Grafana too`,
   );
 }

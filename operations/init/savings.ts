@@ -39,10 +39,10 @@ export function savings(hasMedia: boolean) {
       const all = rows.map(([name, value]) => `${indent}  ${name}: ${flow(value)}\n`);
       return all.length === 0
         ? ""
-        : `${indent}${heading}: # to fit the hosts' memory\n${all.join("")}`;
+        : `${heading}: # to fit the hosts' memory\n${all.join("")}`;
     };
     return {
-      text: lines("apps", "apps", "    ") + lines("platform", "bramble:platform", "  "),
+      text: lines("apps", "  bramble:media:\n    apps", "    ") + lines("platform", "  bramble:platform", "  "),
       words: taken.map(({ what }) => what),
     };
   });

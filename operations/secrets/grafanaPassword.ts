@@ -3,8 +3,7 @@ import {
   passwordIsSet,
   passwordSinceAnnotation,
 } from "../../components/platform/monitoring/grafana";
-import { valueAt } from "../../config/problems/problems";
-import { mayKeepDatabase } from "../../config/sections/grafana";
+import { hasGrafana } from "../../config/sections/grafana";
 import { getObjects, type Kubectl, withKubectl } from "../lib/kubectl/kubectl";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { readStackConfig } from "../lib/stackFile/read";
@@ -24,15 +23,14 @@ async function hasSetPassword(kubectl: Kubectl, since: string | undefined, selec
 }
 
 /**
- * Checks that a database that outlasts Grafana's pod has got the rotated password. Grafana also
+ * Checks that Grafana's database has got the rotated password. Grafana also
  * starts if it has not, so `pulumi up` cannot tell.
  *
  * @throws Error with one line if the earlier password may still work.
  */
 export async function requireGrafanaPassword({ stack, directory }: StackTarget): Promise<void> {
   const config = readStackConfig(stack, directory);
-  const isOff = valueAt(config.platform.monitoring.values, ["grafana", "enabled"]) === false;
-  if (isOff || !mayKeepDatabase(config.platform)) return;
+  if (!hasGrafana(config.platform)) return;
   const since = config.secrets.rotated["grafanaPassword"];
   const selector = Object.entries(pods.grafana.labels)
     .map((label) => label.join("="))

@@ -20,7 +20,8 @@ export function mediaConfig(changes: Record<string, unknown> = {}): MediaConfig 
   const apps = Object.fromEntries(
     Object.entries(requiredAddresses).map(([name, address]) => [name, { address }]),
   );
-  const { media } = configSchema.parse({ media: { apps, ...changes } });
+  const storage = { configClass: "nfs-client" };
+  const { media } = configSchema.parse({ media: { apps, storage, ...changes } });
   return { ...media, timeZone: "America/Los_Angeles" };
 }
 

@@ -95,6 +95,7 @@ export const claims: Readonly<Record<string, string>> = {
   "components/platform/mariadb/": "plans imports",
   "components/platform/metallb/": "traffic plans new-subnet",
   "components/platform/monitoring/": monitoring,
+  "components/platform/monitoring/container/end-access": "full-volumes",
   "components/platform/ory/": "migration plans",
   "components/platform/postgres/": "plans replica migration core",
   "components/platform/tracing/": "full-volumes plans monitoring",

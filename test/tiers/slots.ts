@@ -180,7 +180,7 @@ export const slots: readonly Slot[] = [
   of("backups")("storage", 26, "storage"),
   of("backups")("destinations", 19, "connections power refusals snapshots sample slow"),
   of("backups")("timeline", 1, "download timeline"),
-  of("backups")("full-volumes", 3, "room logs traces"),
+  of("backups")("full-volumes", 3, "room logs traces grafana"),
   of("backups")("chores", 12, "folder moves ownExport removed"),
   of("backups")("untidy-data", 2, "programs untidy postgres"),
   of("backups")("valkey", 1, "valkey"),

@@ -109,7 +109,7 @@ export function dataSourcesConfigMap(addresses: SignalAddresses, values: Values 
     },
     // Grafana reads the files in the order of their names. This one comes after the chart's
     // `datasource.yaml`, which may delete data sources, and before a user's `datasources.yaml`.
-    data: { "datasource_bramble.yaml": stringify({ apiVersion: 1, datasources }) },
+    data: { "datasource_bramble.yaml": stringify({ apiVersion: 1, prune: true, datasources }) },
   };
 }
 

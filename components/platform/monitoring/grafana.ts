@@ -1,6 +1,6 @@
 import { charts } from "../../../catalogue/charts";
 import { clientSecretKey, grafanaLogin, type LoginSettings } from "../login/renderLogin";
-import { checksum } from "../../shared/checksum";
+import { type StorageSettings, storageValues } from "./grafanaStorage";
 import { dashboardFolderAnnotation } from "./renderDashboard";
 import { resources } from "../../shared/resources";
 import type { SignalAddresses } from "./dataSources";
@@ -16,40 +16,29 @@ export const passwordIsSet = "the password of admin is set";
 export interface GrafanaSettings extends SignalAddresses {
   /** Date of the last rotation of Grafana's password. Changing it generates a new password. */
   readonly passwordSince?: string | undefined;
-  /** Whether the user's values may give Grafana a database that outlasts its pod. */
-  readonly mayKeepDatabase?: boolean;
+  readonly grafanaStorage?: StorageSettings;
   /** The login server. Grafana accepts its users besides `admin`. */
   readonly login?: LoginSettings | undefined;
   /** URLs of the web interfaces, for links in alerts and for login redirects. */
   readonly urls?: Readonly<Record<"grafana" | "prometheus" | "alertmanager", string>> | undefined;
 }
 
-/**
- * Restarts Grafana when its password is rotated. Grafana only reads the admin password when it
- * creates its database. A new date changes the pod template, and the new pod creates a new database
- * with the new password, or else {@link commandOf} sets it.
- *
- * @see https://grafana.com/docs/grafana/latest/setup-grafana/configure-grafana/#admin_password
- */
-function restartedFor({ passwordSince, login }: GrafanaSettings, calls: WebCalls | undefined) {
+/** Restarts Grafana when its password is rotated, or the private authority changes. */
+function restartedFor({ passwordSince }: GrafanaSettings, calls: WebCalls | undefined) {
   const podAnnotations = {
     ...(passwordSince !== undefined && { [passwordSinceAnnotation]: passwordSince }),
-    ...(login && { "checksum/users": usersChecksum(login) }),
     ...authorityAnnotations(calls),
   };
   return Object.keys(podAnnotations).length === 0 ? {} : { podAnnotations };
 }
 
-/**
- * Grafana asks the login server only when somebody signs in, and keeps the session in its database.
- * A new pod ends all sessions, and also the tokens and accounts that a former admin has made.
- * Guests have no session, so they do not count. For a database that stays, see `sessionWarnings`.
- */
-function usersChecksum({ users, rotated }: LoginSettings): string {
-  const roles = users
+/** Who may sign in, with which role and which password. Guests may not. */
+function loginsOf({ login, passwordSince = "" }: GrafanaSettings): string[] {
+  const since = login?.rotated["loginPasswords"] ?? "";
+  const users = (login?.users ?? [])
     .filter(({ role }) => role !== "guest")
-    .map(({ name, role, generation = 1 }) => `${name}:${role}:${generation}`);
-  return checksum({ roles: roles.sort().join(), since: rotated["loginPasswords"] ?? "" });
+    .map(({ name, role, generation = 1 }) => `${name}:${role}:${generation}/${since}`);
+  return [`admin:admin:${passwordSince}`, ...users.sort()];
 }
 
 /**
@@ -69,11 +58,13 @@ const setPassword = [
   'exec "$@"',
 ].join(" ");
 
-/** Until the first rotation, a database has the password that it was created with. */
-const commandOf = ({ passwordSince, mayKeepDatabase }: GrafanaSettings) =>
-  passwordSince !== undefined && mayKeepDatabase === true
-    ? { command: ["sh", "-c", setPassword, "sh", "/run.sh"] }
-    : {};
+/**
+ * Grafana reads the password only when it creates its database, so a rotation has to set it.
+ *
+ * @see https://grafana.com/docs/grafana/latest/setup-grafana/configure-grafana/#admin_password
+ */
+const commandOf = ({ passwordSince }: GrafanaSettings) =>
+  passwordSince === undefined ? {} : { command: ["sh", "-c", setPassword, "sh", "/run.sh"] };
 
 export function grafanaValues(settings: GrafanaSettings, calls?: WebCalls) {
   const { urls, login } = settings;
@@ -105,8 +96,9 @@ export function grafanaValues(settings: GrafanaSettings, calls?: WebCalls) {
     ...commandOf(settings),
     // Otherwise Grafana's service account could read every Secret of the cluster.
     rbac: { namespaced: true },
-    // Dashboards and data sources are provisioned, so there is nothing to persist.
-    persistence: { enabled: false },
+    ...storageValues(settings.grafanaStorage ?? {}, loginsOf(settings)),
+    // Deletes a data source that has left the values. Grafana does that for dashboards anyway.
+    prune: true,
     defaultDashboardsTimezone: "browser",
     sidecar: {
       resources: resources("5m", "64Mi", "160Mi"),

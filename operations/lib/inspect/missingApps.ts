@@ -10,10 +10,10 @@ export function missingApps(objects: readonly StoredObject[], config: Config): O
   const present = new Set(
     ofKind(objects, "Deployment", "StatefulSet", "CronJob").map(qualifiedName),
   );
-  return stackWorkloads(config).flatMap(({ namespace, pods, service }) =>
+  return stackWorkloads(config).flatMap(({ namespace, pods, service, isOfPlatform }) =>
     pods.flatMap(({ app, controller, application }) => {
       // Only its chart knows what a release or a service consists of.
-      if (controller === undefined || service !== undefined) return [];
+      if (controller === undefined || service !== undefined || isOfPlatform) return [];
       if (present.has(controller.replace(/^\w+/, namespace))) return [];
       const cause = `${app} is missing: the namespace ${namespace} has no ${controller}`;
       const fix =

@@ -28,7 +28,8 @@ const ssh = {
 const nfs = { server: "nas.lan", path: "/export/copies" };
 
 function settingsFor(ops: object, more: object = {}): AppBackupSettings | undefined {
-  const config = configSchema.parse({ ...ownCluster, ops: { appBackups: ops }, ...more });
+  const media = { storage: { configClass: "nfs-client" } };
+  const config = configSchema.parse({ ...ownCluster, media, ops: { appBackups: ops }, ...more });
   return backupsByNamespace(config)[0]?.settings;
 }
 
@@ -64,7 +65,7 @@ describe("copies of the apps' configurations", () => {
     );
     const [databases, own, ...more] = places.map(({ settings }) => settings);
     assert.ok(databases && own);
-    assert.equal(more.length, 0);
+    assert.deepEqual(more.map(({ namespace }) => namespace), ["monitoring"]);
     assert.deepEqual(
       [databases, own].flatMap(({ backedUp }) => backedUp.map(({ tag }) => tag)),
       ["postgres-notes", "apps.notes-data", "apps.notes-shared"],
@@ -81,7 +82,8 @@ describe("copies of the apps' configurations", () => {
     const [first] = ownCluster.hosts;
     assert.match(wanted({}, { hosts: [first] }).repository.location, /^sftp:host\.pi-1:/);
     assert.equal(settingsFor({ nfs, enabled: false }), undefined);
-    assert.equal(settingsFor({ nfs }, { media: { enabled: false } }), undefined);
+    const off = { enabled: false };
+    assert.equal(settingsFor({ nfs }, { media: off, platform: { monitoring: off } }), undefined);
     const k3s = { ...ownCluster.k3s, snapshots: { offHost: { nfs } } };
     assert.equal(wanted({}, { k3s }).repository.nfs?.server, "nas.lan");
     assert.ok(wanted({ s3 }, { k3s }).repository.location.startsWith("s3:"), "the nearer one wins");
@@ -158,6 +160,7 @@ describe("copies of the apps' configurations", () => {
         "backup-wiki 15 */6 * * *",
         "backup-notes-data 10 * * * *",
         "backup-wiki-data 15 */6 * * *",
+        "backup-grafana 20 5 * * *",
       ],
     );
     for (const wrong of [
@@ -215,9 +218,9 @@ describe("copies of the apps' configurations", () => {
         .flatMap(({ settings }) => [renderBackup(settings, 0), renderVerify(settings)])
         .map(({ spec }) => Number(spec.schedule.split(" ")[1]));
     };
-    assert.deepEqual(hoursWith(), [3, 6, 4, 7, 5, 8]);
-    assert.deepEqual(hoursWith("04:00-06:00"), [3, 8, 6, 9, 7, 10]);
-    assert.deepEqual(hoursWith("23:00-04:00"), [4, 7, 5, 8, 6, 9]);
+    assert.deepEqual(hoursWith(), [3, 6, 4, 7, 5, 8, 6, 9]);
+    assert.deepEqual(hoursWith("04:00-06:00"), [3, 8, 6, 9, 7, 10, 8, 11]);
+    assert.deepEqual(hoursWith("23:00-04:00"), [4, 7, 5, 8, 6, 9, 7, 10]);
     assert.deepEqual(hoursWith("00:00-00:00"), hoursWith());
   });
 

@@ -166,7 +166,7 @@ describe("monitoringValues", () => {
     const podOf = (users: object[], rotated = {}) => {
       const platform = { ingress: { authentication: { type: "users", users } } };
       const login = loginSettings(configSchema.parse({ platform, secrets: { rotated } }));
-      return JSON.stringify(monitoringValues({ ...monitoring, login }).grafana.podAnnotations);
+      return JSON.stringify(monitoringValues({ ...monitoring, login }).grafana.extraInitContainers);
     };
     const before = podOf([owner, partner]);
     assert.notEqual(podOf([owner]), before);
@@ -174,7 +174,6 @@ describe("monitoringValues", () => {
       assert.notEqual(podOf([owner, { ...partner, role }]), before);
     assert.notEqual(podOf([owner, partner], { loginPasswords: "2026-01-01" }), before);
     assert.equal(podOf([partner, owner, { name: "guest", role: "guest" }]), before);
-    assert.equal(monitoringValues(monitoring).grafana.persistence.enabled, false);
   });
 
   it("has no targets on a cluster whose control plane shows no metrics", () => {

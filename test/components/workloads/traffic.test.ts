@@ -86,7 +86,7 @@ describe("the traffic of the production stack", () => {
       ({ namespace }) => namespaces.includes(namespace) || namespace === "kube-system",
     );
     const media = ownPods(registrations).filter(({ namespace }) =>
-      ["media", "restorer"].includes(namespace),
+      ["media", "monitoring", "restorer"].includes(namespace),
     );
     const all: readonly (readonly [string, string, Labels])[] = [
       ...platform.map(({ name, namespace, labels }) => [name, namespace, labels] as const),

@@ -192,16 +192,14 @@ describe("the references of a dashboard", () => {
     const warningsWith = (grafana: object) =>
       provisioned(classic({}, foreign, foreign), sourcesWith(grafana)).warnings.join("\n");
     assert.match(warningsWith({}), /^uses the data source x1 \(influxdb\).*additionalDataSources$/);
-    assert.equal(warningsWith({ additionalDataSources: [influx] }), "");
+    assert.match(warningsWith({ additionalDataSources: [influx] }), /so it gets Solar/);
     const two = [influx, { ...influx, name: "Heat", uid: "heat" }];
     assert.match(warningsWith({ additionalDataSources: two }), /gets Solar: .* solar or heat/);
-    const withVolume = { additionalDataSources: [influx], persistence: { enabled: true } };
-    assert.match(warningsWith(withVolume), /so it gets Solar/);
   });
 
   it("get the library panels that the export has, and name the others", () => {
     const panels = ["a", "b"].map((uid, id) => ({ id, libraryPanel: { uid, name: uid } }));
-    const __elements = { a: { model: { id: 9, type: "stat", datasource: prometheus("x") } } };
+    const __elements = { a: { model: { id: 9, type: "stat", datasource: prometheus("${DS}") } } };
     const { content, warnings } = provisioned(classic({ panels, __elements }));
     const wanted = { id: 0, type: "stat", datasource: prometheus("prometheus") };
     assert.deepEqual(valueAt(content, ["panels", 0]), wanted);

@@ -10,6 +10,7 @@ metadata:
 data:
   datasource_bramble.yaml: |
     apiVersion: 1
+    prune: true
     datasources:
       - name: Loki
         uid: loki

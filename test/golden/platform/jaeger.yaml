@@ -61,6 +61,46 @@
           fsGroup: 10001
           fsGroupChangePolicy: OnRootMismatch
           seccompProfile: { type: RuntimeDefault }
+        shareProcessNamespace: true
+        initContainers:
+          - name: size-limit
+            image: docker.io/busybox:1.38.0
+            command:
+              - sh
+              - -c
+              - |
+                #!/bin/sh
+                set -eu
+                folder=$1
+                limit=$2
+                discarded=$folder/keys.discarded
+                finish() {
+                  rm -rf "$folder/values"
+                  for maps in /proc/[0-9]*/maps; do
+                    if grep -qsF "$folder/" "$maps"; then
+                      kill -KILL "$(basename "${maps%/maps}")" || true
+                    fi
+                  done
+                  rm -rf "$discarded"
+                }
+                trap 'exit 0' TERM
+                while :; do
+                  used=$(du -sk "$folder" 2>/dev/null | cut -f 1)
+                  if [ ! -d "$discarded" ] && [ -d "$folder/keys" ] && [ "${used:?cannot measure $folder}" -gt $((limit * 9 / 10)) ]; then
+                    mv "$folder/keys" "$discarded"
+                    echo "deleted all $used KiB of traces: platform.tracing.storage is used up"
+                  fi
+                  [ ! -d "$discarded" ] || finish
+                  sleep 10 &
+                  wait $!
+                done
+              - size-limit
+              - /data
+              - "5242880"
+            securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ ALL ] } }
+            volumeMounts: [ { name: data, mountPath: /data } ]
+            restartPolicy: Always
+            resources: { requests: { cpu: 5m, memory: 8Mi }, limits: { memory: 32Mi } }
         tolerations:
           - key: node.kubernetes.io/not-ready
             operator: Exists

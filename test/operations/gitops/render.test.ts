@@ -81,7 +81,7 @@ describe("operations/gitops/render", () => {
         assert.equal(found?.metadata.annotations[syncWave], String(mediaApps[name].wave), name);
       }
     }
-    for (const claim of ["media-storage", "media-configs"]) {
+    for (const claim of ["media-storage", "media-configs-radarr"]) {
       const { annotations } = find("PersistentVolumeClaim", claim)?.metadata ?? {};
       assert.equal(annotations?.[syncWave], "0");
     }

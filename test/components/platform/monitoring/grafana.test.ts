@@ -9,8 +9,6 @@ import { checkRules } from "../../../../config/rules/all";
 import { withFiles } from "../../../support/files";
 import { householdConfig } from "../../../support/household";
 
-const volume = { persistence: { enabled: true } };
-
 const configWith = (grafana: object, rotated: object = { grafanaPassword: "2025-01-02" }) =>
   householdConfig({ platform: { monitoring: { values: { grafana } } }, secrets: { rotated } });
 
@@ -22,7 +20,7 @@ function start(cli: string) {
   const files = { grafana: `#!/bin/sh\n${cli}`, run: "#!/bin/sh\necho server" };
   return withFiles(files, (folder) => {
     for (const name of Object.keys(files)) chmodSync(join(folder, name), 0o755);
-    const [program = "", ...words] = (commandWith(volume) ?? []).map((word) =>
+    const [program = "", ...words] = (commandWith({}) ?? []).map((word) =>
       word === "/run.sh" ? join(folder, "run") : word,
     );
     const env = {
@@ -35,7 +33,7 @@ function start(cli: string) {
   });
 }
 
-describe("Grafana with a database that outlasts its pod", () => {
+describe("Grafana", () => {
   it("gets the rotated password by standard input before the server starts", async () => {
     const { stdout, stderr } = await start(
       'echo "$@"; cat; printf "Admin password changed successfully ✔"',
@@ -64,30 +62,25 @@ describe("Grafana with a database that outlasts its pod", () => {
     });
 
   it("runs the image that has a shell, which the chart's default lacks", () => {
-    assert.deepEqual(grafanaValues(monitoringSettings(configWith(volume), [])).image, { tag: "" });
+    assert.deepEqual(grafanaValues(monitoringSettings(configWith({}), [])).image, { tag: "" });
   });
 
-  it("is recognized in every form of the values", () => {
-    const forms = [
-      { "grafana.ini": { database: { type: "postgres", host: "db:5432" } } },
-      { env: { GF_DATABASE_HOST: "db:5432" } },
-      { envValueFrom: { GF_DATABASE_URL: { secretKeyRef: { name: "db", key: "uri" } } } },
-      { envFromSecret: "db" },
-    ];
-    for (const form of forms) assert.deepEqual(commandWith(form), commandWith(volume));
+  it("keeps its own command until the first rotation", () => {
+    assert.equal(commandWith({}, {}), undefined);
   });
 
-  it("is the only one whose command changes, and only after a rotation", () => {
-    assert.equal(commandWith({ "grafana.ini": { database: { wal: true } } }), undefined);
-    assert.equal(commandWith(volume, {}), undefined);
-  });
-
-  it("causes a warning about the sessions of removed users, until their length is set", () => {
+  it("causes a warning about sessions in a database of the user's, until their length is set", () => {
     const warnings = (grafana: object) =>
       checkRules(configWith(grafana)).warnings.map(problemLine).join("\n");
-    assert.match(warnings(volume), /values.grafana: keeps Grafana's database, so a user/);
+    const env = { GF_DATABASE_HOST: "db:5432" };
+    for (const form of [
+      { "grafana.ini": { database: { type: "postgres", host: "db:5432" } } },
+      { env },
+      { envValueFrom: { GF_DATABASE_URL: { secretKeyRef: { name: "db", key: "uri" } } } },
+    ])
+      assert.match(warnings(form), /values.grafana: gives Grafana a database of your own, so a/);
     const auth = { login_maximum_lifetime_duration: "1d" };
-    for (const quiet of [{}, { ...volume, "grafana.ini": { auth } }])
-      assert.doesNotMatch(warnings(quiet), /Grafana's database/);
+    for (const quiet of [{}, { persistence: { enabled: true } }, { env, "grafana.ini": { auth } }])
+      assert.doesNotMatch(warnings(quiet), /database of your own/);
   });
 });

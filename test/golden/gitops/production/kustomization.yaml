@@ -50,7 +50,14 @@ resources:
   - shared/middleware-gate.yaml
   - shared/networkpolicy-default-deny.yaml
   - shared/networkpolicy-media-wiring.yaml
-  - shared/persistentvolumeclaim-media-configs.yaml
+  - shared/persistentvolumeclaim-media-configs-lidarr.yaml
+  - shared/persistentvolumeclaim-media-configs-overseerr.yaml
+  - shared/persistentvolumeclaim-media-configs-plex.yaml
+  - shared/persistentvolumeclaim-media-configs-prowlarr.yaml
+  - shared/persistentvolumeclaim-media-configs-qbittorrent.yaml
+  - shared/persistentvolumeclaim-media-configs-radarr.yaml
+  - shared/persistentvolumeclaim-media-configs-sabnzbd.yaml
+  - shared/persistentvolumeclaim-media-configs-sonarr.yaml
   - shared/persistentvolumeclaim-media-storage.yaml
   - shared/resourcequota-quota.yaml
   - shared/serviceaccount-media-wiring.yaml

@@ -108,7 +108,6 @@ spec:
           volumeMounts:
             - mountPath: /config
               name: config
-              subPath: radarr
             - mountPath: /data
               name: media
       enableServiceLinks: false
@@ -118,8 +117,6 @@ spec:
             - sh
             - -c
             - |-
-              says() { ls "$1" 2>&1 >/dev/null | grep -q "$2"; }
-              is_closed() { says "$volume" 'Permission denied' && [ ! -r "$volume" ] && [ -d "$volume" ]; }
               trap 'exit 1' TERM
               volume=$1 word=$2 shown=-
               shift 2
@@ -128,8 +125,8 @@ spec:
               while :; do
                 said=`cat "$word"`
                 found=`find "$volume" -mindepth 1 -maxdepth 1 "$@" | head -n 1`
-                if says "$volume/.restoring" 'No such file' || { [ ! -e "$volume/.restoring" ] && is_closed; }; then
-                  [ -z "$found" ] && ! is_closed || exit 0
+                if [ ! -e "$volume/.restoring" ]; then
+                  [ -z "$found" ] && [ -r "$volume" ] || exit 0
                   case $said in "$before") ;; "new "*) exit 0 ;; esac
                 fi
                 [ "$said" = "$shown" ] || echo "$WAITS_FOR waits for its data. $said"
@@ -165,7 +162,6 @@ spec:
             - mountPath: /volume
               name: config
               readOnly: true
-              subPath: radarr
             - mountPath: /restorer
               name: await-config
               readOnly: true
@@ -188,7 +184,7 @@ spec:
       volumes:
         - name: config
           persistentVolumeClaim:
-            claimName: media-configs
+            claimName: media-configs-radarr
         - name: media
           persistentVolumeClaim:
             claimName: media-storage

@@ -47,23 +47,23 @@ const ups = (fake: FakeStack) => fake.calls().match(/^up /gm)?.length;
 describe("secrets rotate", () => {
   it("gives a generated secret a date and raises a counter of k3s, then runs `pulumi up` once", () =>
     withRunningStack(async (fake) => {
-      assert.equal(await rotate(fake, ["grafanaPassword", "serverToken"]), 0);
+      assert.equal(await rotate(fake, ["argoCdPassword", "serverToken"]), 0);
       const { counters, rotated } = written(fake);
       assert.deepEqual(counters, { serverToken: 2 });
-      assert.deepEqual(Object.keys(rotated), ["grafanaPassword", "serverToken"]);
-      assert.ok(Date.now() - Date.parse(rotated["grafanaPassword"] ?? "") < 60_000);
+      assert.deepEqual(Object.keys(rotated), ["argoCdPassword", "serverToken"]);
+      assert.ok(Date.now() - Date.parse(rotated["argoCdPassword"] ?? "") < 60_000);
       assert.equal(ups(fake), 1);
       assert.deepEqual(
         fake.record().map(({ action, names, reason }) => [action, names, reason]),
         [
           ["read", ["kubeconfig"], "to reach the cluster"],
-          ["rotate", ["grafanaPassword", "serverToken"], "a test"],
-          ["rotated", ["grafanaPassword", "serverToken"], "a test"],
+          ["rotate", ["argoCdPassword", "serverToken"], "a test"],
+          ["rotated", ["argoCdPassword", "serverToken"], "a test"],
         ],
       );
     }));
 
-  it("fails unless a Grafana with a volume confirms its new password", () =>
+  it("fails unless Grafana confirms its new password", () =>
     withRunningStack(
       async (fake) => {
         // The first pod is from before the rotation, and is still shutting down.
@@ -88,7 +88,6 @@ esac`;
         // In such a cluster, the pods are read through kubectl too.
         cluster: { name: "home", source: "existing" },
         hosts: [],
-        platform: { monitoring: { values: { grafana: { persistence: { enabled: true } } } } },
       },
     ));
 

@@ -2,11 +2,11 @@
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
-  name: media-configs
+  name: media-configs-prowlarr
   namespace: media
   labels:
     app.kubernetes.io/managed-by: argocd
-    app.kubernetes.io/name: media-configs
+    app.kubernetes.io/name: media-configs-prowlarr
     app.kubernetes.io/part-of: media-stack
   annotations:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
@@ -15,8 +15,8 @@ metadata:
     description: Settings and databases of the apps
 spec:
   accessModes:
-    - ReadWriteMany
+    - ReadWriteOnce
   resources:
     requests:
       storage: 50Gi
-  storageClassName: nfs-client
+  storageClassName: local-path-retain
