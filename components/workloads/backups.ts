@@ -37,6 +37,9 @@ export function namespacesBeforeDestroy(config: Config): string[] {
   return [...new Set([...withData, appsNamespace])];
 }
 
+/** Eighteen hours after the first backup, in steps of five minutes. */
+const eveningOffset = 216;
+
 /**
  * What is backed up, by namespace, with a prefix for the names of resources.
  *
@@ -86,6 +89,9 @@ export function backupsByNamespace(
     const all = own.flatMap(({ chart }) => chart ?? []);
     const charts = all.some(({ volume }) => volume) ? all : undefined;
     if (backedUp.length === 0 && charts === undefined) return [];
+    // Grafana comes last, and at an hour that one more app does not move. The first namespace prunes.
+    if (namespace === pods.grafana.namespace && startOffset > 0)
+      startOffset = Math.max(startOffset, eveningOffset);
     const settings = { ...shared, namespace, backedUp, charts, startOffset };
     // Leave an hour between namespaces, so that one weekly check ends before the next starts.
     startOffset += backedUp.length + 12;

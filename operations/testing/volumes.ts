@@ -63,7 +63,7 @@ function renderedClaims({ type, name, inputs }: PlannedResource): string[] {
 }
 
 /**
- * The data of a stack's apps, without that of the platform. The settings name what Bramble makes,
+ * The data of a stack's apps, and of Grafana, but no metrics or logs. The settings name what Bramble makes,
  * because an app that Argo CD delivers has no resources.
  *
  * @param config unset if the folder does not run Bramble's program.

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { mediaAppNames } from "../../catalogue/media/mediaApps";
 import { textsAt, valuesAt } from "../../components/namespace/rights";
 import { guardedStack } from "../../components/workloads/declaredApps";
 import { stackWorkloads } from "../../components/workloads/workloads";
@@ -182,7 +183,7 @@ describe("a media app", () => {
     const sections = { media: { apps: { plex: { node: "pi-4", volumes } } } };
     const { mounts, pod, find } = await deploy(sections);
     assert.deepEqual(mounts("plex"), {
-      "/config": "media-configs",
+      "/config": "media-configs-plex",
       "/data": "media-storage read-only",
       "/posters": "plex-posters",
       "/transcode": "",
@@ -244,7 +245,7 @@ describe("an existing library", () => {
     const claims = run.registrations.filter(({ type }) => /:PersistentVolume(Claim)?$/.test(type));
     assert.deepEqual(claims.map(({ name }) => name).sort(), [
       "jaeger",
-      "media-configs",
+      ...mediaAppNames.map((name) => `media-configs-${name}`).sort(),
       "media-storage",
     ]);
     const wiring = wiringOf(run);

@@ -40,6 +40,7 @@ describe("components/workloads/workloads", () => {
         ["objects-", 73, 1],
         ["releases.wiki.", 86, 2],
         ["releases.blog.", 100, 1],
+        ["grafana-", 216, 1],
       ],
     );
   });
@@ -69,6 +70,7 @@ describe("components/workloads/workloads", () => {
       "blog release blog pulumi",
       "wiki release wiki pulumi",
       "hydra deployment/hydra pulumi",
+      "monitoring deployment/kube-prometheus-stack-grafana pulumi",
     ]);
   });
 });

@@ -21,7 +21,9 @@
         runAsUser: 1000
         runAsGroup: 1000
         runAsNonRoot: true
-      volumeMounts: [ { name: config, mountPath: /config }, { name: wiring, mountPath: /wiring, readOnly: true } ]
+      volumeMounts:
+        - { name: config, mountPath: /config, subPath: qbittorrent }
+        - { name: wiring, mountPath: /wiring, readOnly: true }
   tolerations:
     - { key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 300 }
     - { key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 300 }
@@ -55,9 +57,9 @@
       securityContext:
         allowPrivilegeEscalation: false
         capabilities: { drop: [ ALL ], add: [ CHOWN, DAC_OVERRIDE, FOWNER, KILL, SETGID, SETUID ] }
-      volumeMounts: [ { name: config, mountPath: /config }, { name: media, mountPath: /data } ]
+      volumeMounts: [ { name: config, mountPath: /config, subPath: qbittorrent }, { name: media, mountPath: /data } ]
   volumes:
-    - { name: config, persistentVolumeClaim: { claimName: media-configs-qbittorrent } }
+    - { name: config, persistentVolumeClaim: { claimName: media-configs } }
     - { name: media, persistentVolumeClaim: { claimName: media-storage } }
     - { name: wiring, configMap: { name: media-wiring, defaultMode: 292 } }
 - serviceAccountName: sabnzbd
@@ -84,7 +86,9 @@
         runAsUser: 1000
         runAsGroup: 1000
         runAsNonRoot: true
-      volumeMounts: [ { name: config, mountPath: /config }, { name: wiring, mountPath: /wiring, readOnly: true } ]
+      volumeMounts:
+        - { name: config, mountPath: /config, subPath: sabnzbd }
+        - { name: wiring, mountPath: /wiring, readOnly: true }
   tolerations:
     - { key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 300 }
     - { key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 300 }
@@ -114,9 +118,9 @@
       securityContext:
         allowPrivilegeEscalation: false
         capabilities: { drop: [ ALL ], add: [ CHOWN, DAC_OVERRIDE, FOWNER, KILL, SETGID, SETUID ] }
-      volumeMounts: [ { name: config, mountPath: /config }, { name: media, mountPath: /data } ]
+      volumeMounts: [ { name: config, mountPath: /config, subPath: sabnzbd }, { name: media, mountPath: /data } ]
   volumes:
-    - { name: config, persistentVolumeClaim: { claimName: media-configs-sabnzbd } }
+    - { name: config, persistentVolumeClaim: { claimName: media-configs } }
     - { name: media, persistentVolumeClaim: { claimName: media-storage } }
     - { name: wiring, configMap: { name: media-wiring, defaultMode: 292 } }
 - serviceAccountName: overseerr
@@ -145,7 +149,9 @@
         runAsUser: 1000
         runAsGroup: 1000
         runAsNonRoot: true
-      volumeMounts: [ { name: config, mountPath: /app/config }, { name: wiring, mountPath: /wiring, readOnly: true } ]
+      volumeMounts:
+        - { name: config, mountPath: /app/config, subPath: overseerr }
+        - { name: wiring, mountPath: /wiring, readOnly: true }
     - name: setup-proxy
       image: docker.io/library/node:26.15.1-alpine3.25
       imagePullPolicy: IfNotPresent
@@ -196,9 +202,9 @@
         timeoutSeconds: 5
         failureThreshold: 3
       securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ ALL ] } }
-      volumeMounts: [ { name: config, mountPath: /app/config } ]
+      volumeMounts: [ { name: config, mountPath: /app/config, subPath: overseerr } ]
   volumes:
-    - { name: config, persistentVolumeClaim: { claimName: media-configs-overseerr } }
+    - { name: config, persistentVolumeClaim: { claimName: media-configs } }
     - { name: wiring, configMap: { name: media-wiring, defaultMode: 292 } }
 - serviceAccountName: plex
   automountServiceAccountToken: false
@@ -246,7 +252,9 @@
       securityContext:
         allowPrivilegeEscalation: false
         capabilities: { drop: [ ALL ], add: [ CHOWN, DAC_OVERRIDE, FOWNER, KILL, SETGID, SETUID ] }
-      volumeMounts: [ { name: config, mountPath: /config }, { name: media, mountPath: /data, readOnly: true } ]
+      volumeMounts:
+        - { name: config, mountPath: /config, subPath: plex }
+        - { name: media, mountPath: /data, readOnly: true }
   volumes:
-    - { name: config, persistentVolumeClaim: { claimName: media-configs-plex } }
+    - { name: config, persistentVolumeClaim: { claimName: media-configs } }
     - { name: media, persistentVolumeClaim: { claimName: media-storage } }

@@ -127,9 +127,9 @@
             securityContext:
               allowPrivilegeEscalation: false
               capabilities: { drop: [ ALL ], add: [ CHOWN, DAC_OVERRIDE, FOWNER, KILL, SETGID, SETUID ] }
-            volumeMounts: [ { name: config, mountPath: /config }, { name: media, mountPath: /data } ]
+            volumeMounts: [ { name: config, mountPath: /config, subPath: radarr }, { name: media, mountPath: /data } ]
         volumes:
-          - { name: config, persistentVolumeClaim: { claimName: media-configs-radarr } }
+          - { name: config, persistentVolumeClaim: { claimName: media-configs } }
           - { name: media, persistentVolumeClaim: { claimName: media-storage } }
 - apiVersion: v1
   kind: Service

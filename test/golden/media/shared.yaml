@@ -63,10 +63,10 @@
 - apiVersion: v1
   kind: PersistentVolumeClaim
   metadata:
-    name: media-configs-prowlarr
+    name: media-configs
     namespace: media
     labels:
-      app.kubernetes.io/name: media-configs-prowlarr
+      app.kubernetes.io/name: media-configs
       app.kubernetes.io/part-of: media-stack
       app.kubernetes.io/managed-by: pulumi
     annotations:
@@ -74,125 +74,6 @@
       argocd.argoproj.io/sync-wave: "0"
       pulumi.com/skipAwait: "true"
   spec:
-    accessModes: [ ReadWriteOnce ]
-    storageClassName: local-path-retain
-    resources: { requests: { storage: 50Gi } }
-- apiVersion: v1
-  kind: PersistentVolumeClaim
-  metadata:
-    name: media-configs-qbittorrent
-    namespace: media
-    labels:
-      app.kubernetes.io/name: media-configs-qbittorrent
-      app.kubernetes.io/part-of: media-stack
-      app.kubernetes.io/managed-by: pulumi
-    annotations:
-      description: Settings and databases of the apps
-      argocd.argoproj.io/sync-wave: "0"
-      pulumi.com/skipAwait: "true"
-  spec:
-    accessModes: [ ReadWriteOnce ]
-    storageClassName: local-path-retain
-    resources: { requests: { storage: 50Gi } }
-- apiVersion: v1
-  kind: PersistentVolumeClaim
-  metadata:
-    name: media-configs-sabnzbd
-    namespace: media
-    labels:
-      app.kubernetes.io/name: media-configs-sabnzbd
-      app.kubernetes.io/part-of: media-stack
-      app.kubernetes.io/managed-by: pulumi
-    annotations:
-      description: Settings and databases of the apps
-      argocd.argoproj.io/sync-wave: "0"
-      pulumi.com/skipAwait: "true"
-  spec:
-    accessModes: [ ReadWriteOnce ]
-    storageClassName: local-path-retain
-    resources: { requests: { storage: 50Gi } }
-- apiVersion: v1
-  kind: PersistentVolumeClaim
-  metadata:
-    name: media-configs-radarr
-    namespace: media
-    labels:
-      app.kubernetes.io/name: media-configs-radarr
-      app.kubernetes.io/part-of: media-stack
-      app.kubernetes.io/managed-by: pulumi
-    annotations:
-      description: Settings and databases of the apps
-      argocd.argoproj.io/sync-wave: "0"
-      pulumi.com/skipAwait: "true"
-  spec:
-    accessModes: [ ReadWriteOnce ]
-    storageClassName: local-path-retain
-    resources: { requests: { storage: 50Gi } }
-- apiVersion: v1
-  kind: PersistentVolumeClaim
-  metadata:
-    name: media-configs-sonarr
-    namespace: media
-    labels:
-      app.kubernetes.io/name: media-configs-sonarr
-      app.kubernetes.io/part-of: media-stack
-      app.kubernetes.io/managed-by: pulumi
-    annotations:
-      description: Settings and databases of the apps
-      argocd.argoproj.io/sync-wave: "0"
-      pulumi.com/skipAwait: "true"
-  spec:
-    accessModes: [ ReadWriteOnce ]
-    storageClassName: local-path-retain
-    resources: { requests: { storage: 50Gi } }
-- apiVersion: v1
-  kind: PersistentVolumeClaim
-  metadata:
-    name: media-configs-lidarr
-    namespace: media
-    labels:
-      app.kubernetes.io/name: media-configs-lidarr
-      app.kubernetes.io/part-of: media-stack
-      app.kubernetes.io/managed-by: pulumi
-    annotations:
-      description: Settings and databases of the apps
-      argocd.argoproj.io/sync-wave: "0"
-      pulumi.com/skipAwait: "true"
-  spec:
-    accessModes: [ ReadWriteOnce ]
-    storageClassName: local-path-retain
-    resources: { requests: { storage: 50Gi } }
-- apiVersion: v1
-  kind: PersistentVolumeClaim
-  metadata:
-    name: media-configs-overseerr
-    namespace: media
-    labels:
-      app.kubernetes.io/name: media-configs-overseerr
-      app.kubernetes.io/part-of: media-stack
-      app.kubernetes.io/managed-by: pulumi
-    annotations:
-      description: Settings and databases of the apps
-      argocd.argoproj.io/sync-wave: "0"
-      pulumi.com/skipAwait: "true"
-  spec:
-    accessModes: [ ReadWriteOnce ]
-    storageClassName: local-path-retain
-    resources: { requests: { storage: 50Gi } }
-- apiVersion: v1
-  kind: PersistentVolumeClaim
-  metadata:
-    name: media-configs-plex
-    namespace: media
-    labels:
-      app.kubernetes.io/name: media-configs-plex
-      app.kubernetes.io/part-of: media-stack
-      app.kubernetes.io/managed-by: pulumi
-    annotations:
-      description: Settings and databases of the apps
-      argocd.argoproj.io/sync-wave: "0"
-      pulumi.com/skipAwait: "true"
-  spec:
-    accessModes: [ ReadWriteOnce ]
-    storageClassName: local-path-retain
+    accessModes: [ ReadWriteMany ]
+    storageClassName: nfs-client
     resources: { requests: { storage: 50Gi } }

@@ -22,7 +22,9 @@ overseerr:
         runAsUser: 1000
         runAsGroup: 1000
         runAsNonRoot: true
-      volumeMounts: [ { name: config, mountPath: /config }, { name: wiring, mountPath: /wiring, readOnly: true } ]
+      volumeMounts:
+        - { name: config, mountPath: /config, subPath: overseerr }
+        - { name: wiring, mountPath: /wiring, readOnly: true }
     - name: setup-proxy
       image: docker.io/library/node:26.15.1-alpine3.25
       imagePullPolicy: IfNotPresent
@@ -74,9 +76,9 @@ overseerr:
       securityContext:
         allowPrivilegeEscalation: false
         capabilities: { drop: [ ALL ], add: [ CHOWN, DAC_OVERRIDE, FOWNER, KILL, SETGID, SETUID ] }
-      volumeMounts: [ { name: config, mountPath: /config } ]
+      volumeMounts: [ { name: config, mountPath: /config, subPath: overseerr } ]
   volumes:
-    - { name: config, persistentVolumeClaim: { claimName: media-configs-overseerr } }
+    - { name: config, persistentVolumeClaim: { claimName: media-configs } }
     - { name: wiring, configMap: { name: media-wiring, defaultMode: 292 } }
 restricted:
   serviceAccountName: radarr
@@ -128,11 +130,11 @@ restricted:
         failureThreshold: 3
       securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ ALL ] } }
       volumeMounts:
-        - { name: config, mountPath: /config }
+        - { name: config, mountPath: /config, subPath: radarr }
         - { name: media, mountPath: /data }
         - { name: run, mountPath: /run }
   volumes:
-    - { name: config, persistentVolumeClaim: { claimName: media-configs-radarr } }
+    - { name: config, persistentVolumeClaim: { claimName: media-configs } }
     - { name: media, persistentVolumeClaim: { claimName: media-storage } }
     - { name: run, emptyDir: { medium: Memory, sizeLimit: 16Mi } }
 clusterIp:

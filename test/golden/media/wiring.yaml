@@ -119,11 +119,11 @@
             volumeMounts:
               - { name: wiring, mountPath: /wiring, readOnly: true }
               - { name: media, mountPath: /data }
-              - { name: plex, mountPath: /plex, readOnly: true }
+              - { name: plex, mountPath: /plex, readOnly: true, subPath: plex }
         volumes:
           - { name: wiring, configMap: { name: media-wiring, defaultMode: 292 } }
           - { name: media, persistentVolumeClaim: { claimName: media-storage } }
-          - { name: plex, persistentVolumeClaim: { claimName: media-configs-plex, readOnly: true } }
+          - { name: plex, persistentVolumeClaim: { claimName: media-configs, readOnly: true } }
 - apiVersion: v1
   kind: Secret
   metadata:

@@ -44,10 +44,9 @@
       bramble.dev/format: "3"
     annotations:
       description: Copies the files of prowlarr
-      bramble.dev/copies: media-configs-prowlarr
+      bramble.dev/copies: media-configs
       bramble.dev/app: prowlarr
   spec:
-    suspend: true
     schedule: 0 3 * * *
     timeZone: UTC
     concurrencyPolicy: Forbid
@@ -100,7 +99,7 @@
                   capabilities: { drop: [ ALL ] }
                 volumeMounts:
                   - { name: copies, mountPath: /backup }
-                  - { name: config, mountPath: /backup/config }
+                  - { name: config, mountPath: /backup/config, subPath: prowlarr }
                   - { name: scripts, mountPath: /scripts, readOnly: true }
                   - { name: tmp, mountPath: /tmp }
             containers:
@@ -140,14 +139,14 @@
                   capabilities: { drop: [ ALL ] }
                 volumeMounts:
                   - { name: copies, mountPath: /backup }
-                  - { name: config, mountPath: /backup/config, readOnly: true }
+                  - { name: config, mountPath: /backup/config, subPath: prowlarr, readOnly: true }
                   - { name: secrets, mountPath: /secrets, readOnly: true }
                   - { name: ssh, mountPath: /home/backup/.ssh, readOnly: true }
                   - { name: users, mountPath: /etc/passwd, subPath: users, readOnly: true }
                   - { name: scripts, mountPath: /scripts, readOnly: true }
                   - { name: tmp, mountPath: /tmp }
             volumes:
-              - { name: config, persistentVolumeClaim: { claimName: media-configs-prowlarr } }
+              - { name: config, persistentVolumeClaim: { claimName: media-configs } }
               - { name: copies, emptyDir: {} }
               - { name: scripts, configMap: { name: app-backups } }
               - { name: tmp, emptyDir: {} }
@@ -165,6 +164,12 @@
                   name: app-backups
                   items: [ { key: config, path: config }, { key: known_hosts, path: known_hosts } ]
               - { name: users, configMap: { name: app-backups, items: [ { key: users, path: users } ] } }
+            affinity:
+              podAffinity:
+                requiredDuringSchedulingIgnoredDuringExecution:
+                  - labelSelector:
+                      matchLabels: { app.kubernetes.io/name: prowlarr, app.kubernetes.io/part-of: media-stack }
+                    topologyKey: kubernetes.io/hostname
 - apiVersion: batch/v1
   kind: CronJob
   metadata:

@@ -81,7 +81,7 @@ describe("what a plan says of the backups", () => {
     assert.deepEqual(lines(all(nas), { ...all(nas), ...apps({ enabled: false }) }), [
       `${ofApps} stop, and no new ones go to nas.lan:/b; Bramble does not delete the earlier ones`,
       `${ofCluster} still go to nas.lan:/b`,
-      "no longer backed up: apps/notes-data",
+      "no longer backed up: apps/notes-data, monitoring/grafana",
     ]);
     const ignoredPlaces = ["pi-1", "pi-2", "pi-3", "pi-4"];
     const [first = "", second = ""] = lines({}, apps({ ignoredPlaces }));

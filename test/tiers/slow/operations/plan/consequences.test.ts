@@ -39,7 +39,7 @@ describe("what a change of Bramble's own program is said to do", () => {
         media: { storage: { discardVolumes: true, ...more } },
       });
       // The class `nfs-client` retains its volumes even then.
-      assert.deepEqual(await lost(discarding({})), []);
+      assert.deepEqual(await lost(discarding({ configClass: "nfs-client" })), []);
       assert.deepEqual(await lost(discarding({ configClass: "local-path" })), [
         "media: the namespace is deleted, with any claims in it",
       ]);

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { mediaAppNames } from "../../../../../catalogue/media/mediaApps";
 import { readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { Deployment } from "@pulumi/kubernetes/apps/v1";
@@ -50,8 +51,9 @@ describe("testStack", () => {
     assert.equal(staging.outputs.urls["grafana"], "https://grafana.staging.home.arpa/");
     assert.equal(production.outputs.urls["grafana"], "https://grafana.home.arpa/");
     assert.deepEqual(production.volumes, [
-      { name: "media/media-configs", isBackedUp: true },
+      ...mediaAppNames.toSorted().map((app) => ({ name: `media/media-configs-${app}`, isBackedUp: true })),
       { name: "media/media-storage", isBackedUp: false },
+      { name: "monitoring/kube-prometheus-stack-grafana", isBackedUp: true },
     ]);
   });
 
@@ -168,6 +170,7 @@ describe("testStack", () => {
       "apps/notes-uploads": true,
       "forge/repositories": true,
       "mariadb/album": true,
+      "monitoring/kube-prometheus-stack-grafana": true,
       "postgres/hydra": true,
       "postgres/notes": true,
     });
