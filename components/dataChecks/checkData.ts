@@ -14,7 +14,7 @@ import { onFormerNfsServers } from "./nfsServers";
 import { lostVolumes } from "../volumeMoves/lostNfs";
 import { refusedMoves } from "../volumeMoves/VolumeMoves";
 import { refusedCharts } from "../platform/refusedCharts";
-import { refusedSettingsClass } from "../media/settingsClass";
+import { refusedSettingsClass } from "./settingsClass";
 import { refusedPins } from "./pinnedClaims";
 
 /**

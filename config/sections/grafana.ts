@@ -36,7 +36,8 @@ function hasOwnDatabase(platform: PlatformConfig): boolean {
 export function hasGrafanaVolume(platform: PlatformConfig): boolean {
   const at = (...path: string[]) => valueOf(platform, ...path);
   const isOnePod = Number(at("replicas") ?? 1) <= 1 && at("autoscaling", "enabled") !== true;
-  const isDeployment = at("useStatefulSet") !== true && (at("persistence", "type") ?? "pvc") === "pvc";
+  const isDeployment =
+    at("useStatefulSet") !== true && (at("persistence", "type") ?? "pvc") === "pvc";
   return (
     hasGrafana(platform) &&
     at("persistence", "enabled") !== false &&

@@ -37,12 +37,12 @@ export function savings(hasMedia: boolean) {
       const rows = Object.entries(taken.map((step) => step[key] ?? {}).reduce(mergeValues, {}));
       const flow = (value: unknown) => stringify(value, { collectionStyle: "flow" }).trim();
       const all = rows.map(([name, value]) => `${indent}  ${name}: ${flow(value)}\n`);
-      return all.length === 0
-        ? ""
-        : `${heading}: # to fit the hosts' memory\n${all.join("")}`;
+      return all.length === 0 ? "" : `${heading}: # to fit the hosts' memory\n${all.join("")}`;
     };
     return {
-      text: lines("apps", "  bramble:media:\n    apps", "    ") + lines("platform", "  bramble:platform", "  "),
+      text:
+        lines("apps", "  bramble:media:\n    apps", "    ") +
+        lines("platform", "  bramble:platform", "  "),
       words: taken.map(({ what }) => what),
     };
   });

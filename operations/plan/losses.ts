@@ -34,10 +34,11 @@ const namespaceOf = (resource: PlannedResource) =>
 
 /** What the `delete` of a command does with the volumes of a namespace: on a server, or locally. */
 function leavingOf({ resources }: Plan, namespace: string | undefined): string | undefined {
-  const verb = /\b(keep|discard)(?: --namespace|_volumes) ([\w-]+)/;
+  const verb = /\b(keep|discard)(?: --namespace|_volumes) ([\w-]+)/g;
+  // A local command has the whole script, whose comments name these functions too.
   return resources
-    .map(({ inputs }) => verb.exec(String(inputs["delete"])))
-    .find((found) => found !== null && found[2] === namespace)?.[1];
+    .flatMap(({ inputs }) => [...String(inputs["delete"]).matchAll(verb)])
+    .find((found) => found[2] === namespace)?.[1];
 }
 
 /** Whether the volume of a claim has the policy `Retain`, by itself or by its class. */

@@ -200,7 +200,7 @@ describe("a media app", () => {
     const [media] = stackWorkloads(configSchema.parse({ ...ownCluster, ...sections }));
     assert.deepEqual(
       media?.claims.flatMap(({ name, node }) => (node ? [name, node.name] : [])),
-      ["plex-posters", "pi-4"],
+      ["media-configs-plex", "pi-4", "plex-posters", "pi-4"],
     );
   });
 });

@@ -65,7 +65,10 @@ describe("copies of the apps' configurations", () => {
     );
     const [databases, own, ...more] = places.map(({ settings }) => settings);
     assert.ok(databases && own);
-    assert.deepEqual(more.map(({ namespace }) => namespace), ["monitoring"]);
+    assert.deepEqual(
+      more.map(({ namespace }) => namespace),
+      ["monitoring"],
+    );
     assert.deepEqual(
       [databases, own].flatMap(({ backedUp }) => backedUp.map(({ tag }) => tag)),
       ["postgres-notes", "apps.notes-data", "apps.notes-shared"],

@@ -122,7 +122,9 @@ describe("bramble migrate", () => {
   ] as const)
     it(`has the media apps' settings in ${wanted} after media: ${media}`, () => {
       const nas = "  bramble:storage: { nfs: { server: nas.lan, path: /media } }\n";
-      const file = deployed(`${nas}  bramble:cluster: { timeZone: CET }\n  bramble:media: ${media}\n`);
+      const file = deployed(
+        `${nas}  bramble:cluster: { timeZone: CET }\n  bramble:media: ${media}\n`,
+      );
       return withFiles({ "Pulumi.home.yaml": file }, async (directory) => {
         const check = () => {
           requireDeployable("home", directory);

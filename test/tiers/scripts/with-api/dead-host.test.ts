@@ -72,8 +72,8 @@ function claimWith(name: string, namespace: string, metadata: object, spec = {})
 }
 
 function plant(host: Host, onNode: readonly string[], more: readonly object[], ready = "Unknown") {
-  const namespaces = ["restorer", "media", "postgres", "mariadb", "valkey", "monitoring"].map((name) =>
-    JSON.stringify({ apiVersion: "v1", kind: "Namespace", metadata: { name } }),
+  const namespaces = ["restorer", "media", "postgres", "mariadb", "valkey", "monitoring"].map(
+    (name) => JSON.stringify({ apiVersion: "v1", kind: "Namespace", metadata: { name } }),
   );
   host.sh("kubectl apply --server-side --validate=false --filename -", namespaces.join("\n"));
   const volumes = onNode

@@ -168,7 +168,7 @@ describe("the memory of a stack", () => {
     const one = { ...withoutMedia, hosts: [hostRow(1, "server")] };
     assert.match(
       findings(one, 1850).problems,
-      /pods request 1976Mi of memory on pi-1, with room for 1850Mi: add a host/,
+      /pods request 2048Mi of memory on pi-1, with room for 1850Mi: add a host/,
     );
     assert.equal(findings(one, 2500).problems, "");
     assert.match(findings(one, 2500).warnings, /room for 1100Mi beside k3s/);

@@ -140,7 +140,8 @@ esac`;
         assert.match(fake.printed(), /nothing to rotate\n$/);
       },
       { radarrApiKey: "made-up" },
-      {},
+      // This cluster has no pod that could confirm the password.
+      { platform: { monitoring: { values: { grafana: { enabled: false } } } } },
       new Date(Date.now() - 400 * 86_400_000).toISOString(),
     ));
 

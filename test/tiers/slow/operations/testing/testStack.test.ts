@@ -51,7 +51,9 @@ describe("testStack", () => {
     assert.equal(staging.outputs.urls["grafana"], "https://grafana.staging.home.arpa/");
     assert.equal(production.outputs.urls["grafana"], "https://grafana.home.arpa/");
     assert.deepEqual(production.volumes, [
-      ...mediaAppNames.toSorted().map((app) => ({ name: `media/media-configs-${app}`, isBackedUp: true })),
+      ...mediaAppNames
+        .toSorted()
+        .map((app) => ({ name: `media/media-configs-${app}`, isBackedUp: true })),
       { name: "media/media-storage", isBackedUp: false },
       { name: "monitoring/kube-prometheus-stack-grafana", isBackedUp: true },
     ]);

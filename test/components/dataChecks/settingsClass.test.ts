@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { refusedSettingsClass } from "../../../components/media/settingsClass";
+import { refusedSettingsClass } from "../../../components/dataChecks/settingsClass";
 import { configSchema } from "../../../config/schema";
 
 const claim = (name: string, storageClassName: string) => ({
@@ -22,7 +22,9 @@ const radarrOn = (claimName: string) => ({
 /** @param objects what the cluster has, by the last word of its path. */
 async function refusal(file: object, objects: Record<string, object[]>): Promise<string> {
   const api = (path: string) =>
-    Promise.resolve(JSON.stringify({ items: objects[/(\w+)(\?.*)?$/.exec(path)?.[1] ?? ""] ?? [] }));
+    Promise.resolve(
+      JSON.stringify({ items: objects[/(\w+)(\?.*)?$/.exec(path)?.[1] ?? ""] ?? [] }),
+    );
   return (await refusedSettingsClass(configSchema.parse(file), api)).join("\n");
 }
 
