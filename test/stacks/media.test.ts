@@ -148,10 +148,10 @@ describe("stacks/media", () => {
     });
   });
 
-  it("makes an app and its four objects fewer when the app is turned off", async () => {
+  it("makes an app and its five objects fewer when the app is turned off", async () => {
     const all = await register();
     const fewer = await register({ apps: { lidarr: { enabled: false } } });
-    assert.equal(all.length - fewer.length, 5);
+    assert.equal(all.length - fewer.length, 6);
     assert.ok(!podTemplates(fewer).has("lidarr"));
   });
 

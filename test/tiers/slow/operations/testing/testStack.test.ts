@@ -185,10 +185,12 @@ describe("testStack", () => {
     });
     assert.deepEqual(
       volumes,
-      ["apps/blog-data", "apps/notes-uploads", "postgres/notes"].map((name) => ({
-        name,
-        isBackedUp: false,
-      })),
+      [
+        "apps/blog-data",
+        "apps/notes-uploads",
+        "monitoring/kube-prometheus-stack-grafana",
+        "postgres/notes",
+      ].map((name) => ({ name, isBackedUp: false })),
     );
   });
 });
