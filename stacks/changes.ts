@@ -7,8 +7,8 @@ import { readRegistryCredentials } from "../config/secrets/values";
 import { registerChangeGuard } from "../components/updates/registerChangeGuard";
 import { clientsOf } from "../components/backup/dataServers";
 import { namespacesBeforeDestroy, restorerNamespace } from "../components/workloads/backups";
-import { guardedStack } from "../components/workloads/declaredApps";
-import { hasData } from "../config/derived";
+import { guardedStack, isData } from "../components/workloads/declaredApps";
+import { stackWorkloads } from "../components/workloads/workloads";
 import type { Config } from "../config/schema";
 import type { Readiness } from "../components/cluster/rollout/Readiness";
 import { registerMoves } from "../components/volumeMoves/registerMoves";
@@ -55,11 +55,10 @@ export function guardChanges(config: Config, registryCredentials?: pulumi.Output
         namespaces,
         clients,
       }));
-      guard.beforeDestroy(
-        namespaces.length > 0 ? stack : undefined,
-        hasData(config),
-        clusterUid && stack,
+      const hasData = stackWorkloads(config).some(
+        ({ backedUp, chart }) => backedUp.some(isData) || chart?.volume,
       );
+      guard.beforeDestroy(namespaces.length > 0 ? stack : undefined, hasData, clusterUid && stack);
     },
   };
 }

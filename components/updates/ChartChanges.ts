@@ -1,14 +1,17 @@
 import { isDeepStrictEqual } from "node:util";
 import type * as pulumi from "@pulumi/pulumi";
+import { valueAt } from "../../config/problems/problems";
 import { valueOf } from "../engine/outside";
 import { keyOf, releaseType } from "../engine/past";
 import {
   awaitClaimJobs,
   backUpChart,
+  type Chart,
   readChart,
   type ReleaseName,
   restoreLost,
   stopsForBackup,
+  ungatedData,
 } from "./charts";
 import { existingData } from "./checkpoints";
 import { tagsOf } from "./deployed";
@@ -16,13 +19,10 @@ import { noBackupNotice } from "./forecast";
 import type { GuardedRun } from "./GuardedRun";
 import { whyNoBackup } from "./plan";
 
-/**
- * The inputs that decide what Helm installs. A repair changes only the description. A rotation changes
- * only the pods' annotations, and its backup job would have a password that the server does not know yet.
- */
-export async function contentOf(inputs: Readonly<Record<string, unknown>>) {
+/** The inputs that decide what Helm installs. A repair changes only the description. */
+async function contentOf(inputs: Readonly<Record<string, unknown>>) {
   const { chart, version, checksum, values } = (await valueOf(inputs)) ?? inputs;
-  return [chart, version, checksum, { ...(values as object), podAnnotations: undefined }];
+  return { program: [chart, version, checksum, valueAt(values, ["image"])], values };
 }
 
 /** Backs up the volumes of a Helm release before it is upgraded or removed. */
@@ -54,24 +54,32 @@ export class ChartChanges {
   async beforeUpgrade(release: ReleaseName, step: pulumi.ResourceHookArgs): Promise<void> {
     const { oldInputs, newInputs = {} } = step;
     if (oldInputs === undefined) return;
-    if (!isDeepStrictEqual(await contentOf(oldInputs), await contentOf(newInputs)))
-      await this.backUp(release, "upgrade", `${release.name} is not upgraded`);
+    const [before, after] = [await contentOf(oldInputs), await contentOf(newInputs)];
+    if (isDeepStrictEqual(before, after)) return;
+    // The values of the platform's charts change with every alert and every rotated password, and
+    // Valkey's backup job would have the new password before Valkey has.
+    const isNewProgram = !isDeepStrictEqual(before.program, after.program);
+    await this.backUp(release, "upgrade", (chart) => isNewProgram || ungatedData(chart).length > 0);
   }
 
   async beforeRemoval(): Promise<void> {
-    for (const release of this.removed())
-      await this.backUp(release, "removal", `${release.name} is not removed`);
+    for (const release of this.removed()) await this.backUp(release, "removal", () => true);
   }
 
-  private backUp(release: ReleaseName, change: "upgrade" | "removal", refusal: string) {
+  private backUp(
+    release: ReleaseName,
+    change: "upgrade" | "removal",
+    isDue: (chart: Chart) => boolean,
+  ) {
     const { backups, outside } = this.guarded;
     const { name } = release;
+    const refusal = `${name} is not ${change === "upgrade" ? "upgraded" : "removed"}`;
     return this.guarded.beforeChange(refusal, async (cluster) => {
       const why = whyNoBackup(backups);
       if (why === undefined && !outside.isPreview) await awaitClaimJobs(cluster, release);
       const chart = await readChart(cluster, release);
       const data = existingData([chart]);
-      if (data.length === 0) return;
+      if (data.length === 0 || !isDue(chart)) return;
       if (why !== undefined) return outside.announce(noBackupNotice(name, why));
       const isStopped = await stopsForBackup(cluster, chart);
       const cost = isStopped ? `; this briefly stops ${name}` : "";

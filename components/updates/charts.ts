@@ -2,10 +2,17 @@
 // give a chart's pods an await container, so a run does for a chart what the restorer does for an app.
 import { isServerImage } from "../backup/dataServers";
 import { claimJobs, patternOf, podsWith, type Seen } from "../backup/restorer/chartClaims.ts";
-import { jobFrom } from "../backup/restorer/jobs.ts";
+import { jobFrom, stepsOf, templateOf } from "../backup/restorer/jobs.ts";
 import { runJob, runJobs } from "../backup/runJobs";
 import { list } from "../cluster/api";
-import { type Claim, type CronJob, pathOf, type Pod, statusesOf } from "../cluster/kinds.ts";
+import {
+  type Claim,
+  type CronJob,
+  pathOf,
+  type Pod,
+  statusesOf,
+  variableOf,
+} from "../cluster/kinds.ts";
 import { patience } from "../cluster/rollout/pods";
 import { until } from "../cluster/waiting";
 import { checksum } from "../shared/checksum";
@@ -71,9 +78,11 @@ const claimOf = ({ cronJob }: Data) => savedFolder(cronJob)?.claim ?? "";
 
 const usersOf = ({ seen }: Chart, data: Data) => podsWith(claimOf(data), seen.pods);
 
-/** The platform's charts have await containers, and jobs that know their programs. */
-const ungatedData = (chart: App) =>
-  existingData([chart]).filter(({ tag }) => tag.startsWith("releases."));
+/** The data of one of the user's charts. Those of the platform have await containers. */
+export const ungatedData = (chart: App): Data[] =>
+  existingData([chart]).filter(({ cronJob }) =>
+    stepsOf(templateOf(cronJob)).some((step) => variableOf(step, "UNGATED")),
+  );
 
 /**
  * Whether a chart stops for its backup: the files of a running database server may not restore. The
