@@ -346,7 +346,10 @@ describe("the restorer", () => {
     const apps = { notes: { image: "acme/notes:1", uses: ["postgres"] } };
     const { registrations } = await runProgram({ ...sections, apps });
     const named = (wanted: string) => registrations.filter(({ name }) => name === wanted);
-    assert.match(JSON.stringify(named("restorer")), /main\.ts","restorer","postgres","apps","monitoring"\]/);
+    assert.match(
+      JSON.stringify(named("restorer")),
+      /main\.ts","restorer","postgres","apps","monitoring"\]/,
+    );
     assert.equal(named("apps-restorer").length, 2);
   });
 

@@ -171,6 +171,8 @@ const onHosts = (...suffixes: string[]): string[] =>
   suffixes.flatMap((suffix) => pis.map((host) => `${host}-${suffix}`));
 /** What runs on a host to restart its k3s. */
 const restart = ["teardown", "k3s"] as const;
+const backupSecrets = ["app-backups", "grafana-app-backups"];
+
 const proofs = onHosts("destination-proof").slice(0, 3);
 const gates = ["media", "monitoring", "tracing", "traefik"].map((name) => `${name}-gate-users`);
 
@@ -195,15 +197,15 @@ const touched: Partial<Record<InventoryName, readonly [Sections, string[] | "eve
   registryCredentials: [onHostsAlone, [...onHosts("registries", ...restart), "pi-4-home"]],
   snapshotS3AccessKey: [
     own,
-    ["app-backups", "keyring", ...proofs, ...onHosts("snapshot-s3-access-key").slice(0, 3)],
+    [...backupSecrets, "keyring", ...proofs, ...onHosts("snapshot-s3-access-key").slice(0, 3)],
   ],
   snapshotS3SecretKey: [
     own,
-    ["app-backups", "keyring", ...proofs, ...onHosts("snapshot-s3-secret-key").slice(0, 3)],
+    [...backupSecrets, "keyring", ...proofs, ...onHosts("snapshot-s3-secret-key").slice(0, 3)],
   ],
   snapshotSshKey: [
     bySsh,
-    ["app-backups", "keyring", ...proofs, ...onHosts("snapshot-ssh-key").slice(0, 3)],
+    [...backupSecrets, "keyring", ...proofs, ...onHosts("snapshot-ssh-key").slice(0, 3)],
   ],
   cloudflareApiToken: [platformAlone, ["cloudflare-api-token"]],
   alertReceivers: [platformAlone, ["alertmanager-receivers"]],
@@ -237,7 +239,7 @@ const touched: Partial<Record<InventoryName, readonly [Sections, string[] | "eve
     [
       "copies-key",
       "copies-key-20261121100000",
-      "app-backups",
+      ...backupSecrets,
       ...onHosts("copies"),
       ...onHosts("snapshot-ssh-key").slice(0, 3),
     ],
@@ -318,7 +320,8 @@ const touched: Partial<Record<InventoryName, readonly [Sections, string[] | "eve
     own,
     [
       "keyring",
-      ...["app-backups-password-2", "app-backups", "app-configs-verify"],
+      ...["app-backups-password-2", ...backupSecrets, "app-configs-verify"],
+      ...["grafana-app-configs-verify", "grafana-backup-grafana", "grafana-sample-grafana"],
       ...mediaAppNames.flatMap((app) => [`backup-${app}`, `sample-${app}`]),
     ],
   ],
