@@ -1367,7 +1367,9 @@
       - { apiGroups: [ "" ], resources: [ pods/log ], verbs: [ get ] }
       - { apiGroups: [ "" ], resources: [ persistentvolumeclaims ], verbs: [ get, list, watch ] }
       - { apiGroups: [ batch ], resources: [ jobs ], verbs: [ get, list, watch, create, patch, delete ] }
-      - { apiGroups: [ batch ], resources: [ cronjobs ], verbs: [ get, list, watch, patch ] }
+      - apiGroups: [ batch ]
+        resources: [ cronjobs ]
+        verbs: [ get, list, watch, create, update, patch, delete ]
       - { apiGroups: [ apps ], resources: [ deployments/scale, statefulsets/scale ], verbs: [ get, patch ] }
       - { apiGroups: [ batch ], resources: [ cronjobs/status ], verbs: [ patch ] }
       - apiGroups: [ postgresql.cnpg.io ]
@@ -1391,7 +1393,9 @@
       - { apiGroups: [ "" ], resources: [ pods/log ], verbs: [ get ] }
       - { apiGroups: [ "" ], resources: [ persistentvolumeclaims ], verbs: [ get, list, watch ] }
       - { apiGroups: [ batch ], resources: [ jobs ], verbs: [ get, list, watch, create, patch, delete ] }
-      - { apiGroups: [ batch ], resources: [ cronjobs ], verbs: [ get, list, watch, patch ] }
+      - apiGroups: [ batch ]
+        resources: [ cronjobs ]
+        verbs: [ get, list, watch, create, update, patch, delete ]
       - { apiGroups: [ apps ], resources: [ deployments/scale, statefulsets/scale ], verbs: [ get, patch ] }
       - { apiGroups: [ batch ], resources: [ cronjobs/status ], verbs: [ patch ] }
       - apiGroups: [ postgresql.cnpg.io ]
@@ -1415,7 +1419,9 @@
       - { apiGroups: [ "" ], resources: [ pods/log ], verbs: [ get ] }
       - { apiGroups: [ "" ], resources: [ persistentvolumeclaims ], verbs: [ get, list, watch ] }
       - { apiGroups: [ batch ], resources: [ jobs ], verbs: [ get, list, watch, create, patch, delete ] }
-      - { apiGroups: [ batch ], resources: [ cronjobs ], verbs: [ get, list, watch, patch ] }
+      - apiGroups: [ batch ]
+        resources: [ cronjobs ]
+        verbs: [ get, list, watch, create, update, patch, delete ]
       - { apiGroups: [ apps ], resources: [ deployments/scale, statefulsets/scale ], verbs: [ get, patch ] }
       - { apiGroups: [ batch ], resources: [ cronjobs/status ], verbs: [ patch ] }
       - apiGroups: [ postgresql.cnpg.io ]

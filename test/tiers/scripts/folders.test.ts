@@ -30,7 +30,7 @@ function boot(host: Host): void {
   host.sh(`rm -rf /run/bramble; ${background(command)}`);
 }
 
-describe("folders.sh", () => {
+describe("folders.sh and disks.sh", () => {
   it(
     "keeps pods from a mount point after a boot without its disk, until the disk is back",
     onHost((host) => {
