@@ -49,15 +49,15 @@ export function backUpBeforeDestroy(
   const command: pulumi.Resource = new local.Command(
     name,
     {
-      delete: stack ? backUp : existing ? `${script} && ${warn}` : warn,
+      delete: input ? backUp : warn,
       stdin: input && pulumi.secret(pulumi.jsonStringify(input)),
-      logging: stack && local.Logging.None,
+      logging: input && local.Logging.None,
       addPreviousOutputInEnv: false,
     },
     {
       parent,
       dependsOn: outside() ? [stackRoot()] : [],
-      additionalSecretOutputs: stack && ["stdout", "stderr"],
+      additionalSecretOutputs: input && ["stdout", "stderr"],
     },
   );
 }

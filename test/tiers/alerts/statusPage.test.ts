@@ -30,6 +30,7 @@ const config = configSchema.parse({
       version: "1.0.0",
       backup: { claims: ["data-shop-0"] },
     },
+    viewer: { chart: "viewer", repository: "https://charts.example.org", version: "1.0.0" },
   },
   platform: {
     monitoring: {
@@ -66,6 +67,9 @@ const metrics = () => [
   ...cronJob("apps", "wiki-data", 2.5, 26),
   ...cronJob("postgres", "notes", 25.5, 1),
   ...cronJob("shop", "data-shop-0", -0.1),
+  ...cronJob("shop", "data-shop-1", 7.5),
+  ...cronJob("monitoring", "grafana", 9.5),
+  `kube_cronjob_created{namespace="viewer",cronjob="app-configs-verify"} ${ago(500)}`,
   `bramble_snapshot_last_success_timestamp_seconds{instance="10.69.1.11:9100"} ${ago(3.5)}`,
   'up{job="nas",instance="10.69.1.5:9100"} 1',
   'up{job="ups",instance="ups.lan:9199"} 0',
@@ -84,6 +88,9 @@ const expected = {
   "backup of wiki (volume wiki-data)": "✓ good, 2 h old",
   "backup of notes (database notes)": "✗ failed, newest 25 h old",
   "backup of shop (volume data-shop-0)": "✓ good, 0 h old",
+  "backup of shop (all volumes)": "✓ good, 7 h old",
+  "backup of viewer (all volumes)": "✓ good, no volume",
+  "backup of grafana": "✓ good, 9 h old",
   "backup of the cluster (etcd)": "✓ good, 3 h old",
   nas: "✓ good",
   ups: "✗ down",

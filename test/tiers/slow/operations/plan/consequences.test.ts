@@ -111,17 +111,23 @@ describe("what a change of Bramble's own program is said to do", () => {
     assert.deepEqual(names.sort(), ["app-backups-password-2", "recovery-key-20260131"]);
   });
 
+  const allOnNas = { ...ownCluster, media: { storage: { configClass: "nfs-client" } } };
+
   it("loses what a dead host gives up, and says so once", async () => {
     const dead = (discardVolumes: string[]) =>
       planned({
-        ...ownCluster,
+        ...allOnNas,
         hosts: ownCluster.hosts.map((host, index) =>
           index === 3 ? { ...host, state: "gone", discardVolumes } : host,
         ),
       });
-    assert.deepEqual(difference(own, await dead([])).losses, []);
+    const alive = await planned(allOnNas);
+    assert.deepEqual(difference(alive, await dead([])).losses, []);
     const discarding = await dead(["apps/cache"]);
-    assert.match(difference(own, discarding).losses.join(), /^apps\/cache: discardVolumes .* pi-4/);
+    assert.match(
+      difference(alive, discarding).losses.join(),
+      /^apps\/cache: discardVolumes .* pi-4/,
+    );
     assert.deepEqual(difference(discarding, discarding).losses, []);
   });
 
@@ -131,8 +137,8 @@ describe("what a change of Bramble's own program is said to do", () => {
     const hosts = ownCluster.hosts.map((host, index) =>
       index === 3 ? { ...host, state: "gone" } : host,
     );
-    const dead = await planned({ ...ownCluster, apps, hosts });
-    const { losses, removed } = difference(await planned({ ...ownCluster, apps }), dead);
+    const dead = await planned({ ...allOnNas, apps, hosts });
+    const { losses, removed } = difference(await planned({ ...allOnNas, apps }), dead);
     assert.deepEqual(losses, [
       "pi-4: the volumes on its disk are given up, and go back to their last backups. It may have postgres/postgres, apps/notes-data",
     ]);
@@ -147,7 +153,8 @@ describe("what a change of Bramble's own program is said to do", () => {
       { storage: { nfs: { ...nfs, server: "10.69.1.6", generation: 2 } } },
       { storage: { nfs: { ...nfs, state: "gone" } }, media },
     ]) {
-      const { losses, refusals, byHand } = await from(more);
+      const after = await planned({ ...allOnNas, ...more });
+      const { losses, refusals, byHand } = difference(await planned(allOnNas), after);
       const names = losses.map((loss) => loss.split(":")[0]);
       assert.deepEqual([names, refusals, byHand], [["storage.nfs", "media/media-storage"], [], []]);
       assert.match(losses[0] ?? "", /on 10\.69\.1\.5 are given up.*media library, are lost/);
