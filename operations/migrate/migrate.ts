@@ -8,6 +8,7 @@ import { parseConfig } from "../../config/read/parse";
 import { readPulumiConfig } from "../../config/read/pulumiConfig";
 import { kubeconfigFileProblems } from "../../config/rules/localFiles";
 import { linkRunbooks } from "../init/linkRunbooks";
+import { messageOf } from "../lib/messageOf";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { editStackFile, filesFor, stackValue } from "../lib/stackFile/edit";
 import { pathOf } from "../lib/stackFile/editText";
@@ -101,7 +102,12 @@ async function solveProblems(migration: Migration): Promise<number> {
     const line = locatedLine(next, stackLayers(stack, directory), directory);
     print(`\n${line.replaceAll("<stack>", stack)}\n${listOf(choices)}`);
     const choice = ask && choices.length > 0 ? await chosen(ask, choices) : undefined;
-    if (choice) write(migration, choice.keys, choice.value);
+    try {
+      if (choice) write(migration, choice.keys, choice.value);
+    } catch (error) {
+      // The problem stays, as for a key of a shared file. The other questions can still be answered.
+      print(`${messageOf(error)}\n`);
+    }
   }
 }
 

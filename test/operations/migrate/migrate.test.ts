@@ -252,6 +252,26 @@ describe("bramble migrate", () => {
       assert.match(appsIn(directory), /name: notes.* # cleans up\n/);
     }));
 
+  it("goes on with the other questions if an answer cannot be written", () => {
+    const nfs = "{ server: nas.lan, path: /export }";
+    const files = {
+      "Pulumi.home.yaml": deployed(`${noMedia}  bramble:include: [shared.yaml]
+  bramble:storage: { nfs: ${nfs} }
+  bramble:apps:
+    notes:
+      image: acme/notes:1
+      volumes: { /data: { size: 1Gi, shared: true }, /in: { nfs: "nas.lan:/in" } }
+`),
+      "Pulumi.other.yaml": deployed(`${noMedia}  bramble:include: [shared.yaml]\n`),
+      "shared.yaml": `k3s: { snapshots: { offHost: { nfs: { server: nas.lan, path: /copies } } } }\n`,
+    };
+    return withFiles(files, async (directory) => {
+      const { code, said } = await migrated(directory, ["1", "1"]);
+      assert.equal(code, 1);
+      assert.match(said, /snapshots of etcd on the hosts.*cannot be removed.*\n1 left/s);
+    });
+  });
+
   it("asks for the context of an existing cluster", () =>
     withFiles({ kubeconfig: kubeconfig("key") }, async (directory) => {
       const cluster = { source: "existing", kubeconfigPath: join(directory, "kubeconfig") };
