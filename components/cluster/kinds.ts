@@ -17,6 +17,7 @@ export interface Container {
 export interface PodSpec {
   readonly nodeName?: string;
   readonly affinity?: object | undefined;
+  readonly tolerations?: readonly object[] | undefined;
   readonly volumes?: readonly {
     readonly name: string;
     readonly persistentVolumeClaim?: { readonly claimName?: string };

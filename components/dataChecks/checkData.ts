@@ -15,6 +15,7 @@ import { lostVolumes } from "../volumeMoves/lostNfs";
 import { refusedMoves } from "../volumeMoves/VolumeMoves";
 import { refusedCharts } from "../platform/refusedCharts";
 import { refusedSettingsClass } from "./settingsClass";
+import { refusedNewNames } from "./newReleaseNames";
 import { refusedPins } from "./pinnedClaims";
 
 /**
@@ -40,6 +41,7 @@ export async function checkData(config: Config, api: Api): Promise<string[]> {
   errors.push(...emptyStarts);
   // The run keeps that data in use, so it must not also say how to delete it.
   const warnings = emptyStarts.length > 0 ? [] : [...leftovers];
+  errors.push(...(await refusedNewNames(config, api, outside()?.past?.resources ?? [])));
   errors.push(...(await refusedSettingsClass(config, api)));
   errors.push(...(await refusedPins(api, wantedClaims(workloads), gone)));
   warnings.push(...postgres.warnings, ...(await onFormerNfsServers(config, api)));

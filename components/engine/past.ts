@@ -16,6 +16,7 @@ export interface Inputs {
   };
   readonly name?: string;
   readonly namespace?: string;
+  readonly chart?: string;
   readonly version?: string;
   readonly values?: object;
   readonly description?: string;

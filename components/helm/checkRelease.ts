@@ -1,10 +1,12 @@
 import type { core } from "@pulumi/kubernetes/types/output";
 import type { OwnRelease } from "../../config/sections/releases";
-import { isOfBackups } from "../backup/restorer/jobs.ts";
+import { claimJobs } from "../backup/restorer/chartClaims.ts";
+import { appAnnotation, isOfBackups } from "../backup/restorer/jobs.ts";
 import type { Stored } from "../cluster/kinds.ts";
 import { type Api, list } from "../cluster/api";
 import { isOfRelease } from "../cluster/rollout/workloads";
 import type { Sparse } from "../shared/sparse";
+import { seenIn } from "../updates/charts";
 
 type Found = Stored & Sparse<Pick<core.v1.Service, "spec">>;
 
@@ -74,7 +76,10 @@ export async function checkRelease(
     const claims = all.filter((one) => !isOfBackups(one)).map(({ metadata }) => metadata.name);
     requireAll("backup.claims", backup.claims, claims);
     requireAll("backup.except", backup.except, claims);
-    if (podSecurity === "restricted" && backup.user === 0 && claims.length > backup.except.length)
+    const isOwn = ({ wanted }: { wanted: Stored }) =>
+      wanted.metadata.annotations?.[appAnnotation] === name;
+    const needsUser = podSecurity === "restricted" && backup.user === 0;
+    if (needsUser && claimJobs(await seenIn({ api }, namespace)).some(isOwn))
       problems.push(
         "backup.user: 0 is not allowed under `restricted`: set the id of the user that owns the files",
       );

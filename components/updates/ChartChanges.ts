@@ -53,7 +53,7 @@ export class ChartChanges {
 
   async beforeUpgrade(release: ReleaseName, step: pulumi.ResourceHookArgs): Promise<void> {
     const { oldInputs, newInputs = {} } = step;
-    if (oldInputs === undefined) return;
+    if (!oldInputs || this.guarded.stack.chartsWithoutBackups.includes(release.name)) return;
     const [before, after] = [await contentOf(oldInputs), await contentOf(newInputs)];
     if (isDeepStrictEqual(before, after)) return;
     // The values of the platform's charts change with every alert and every rotated password, and

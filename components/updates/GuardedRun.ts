@@ -14,6 +14,8 @@ import type { Run } from "./Update";
 export interface GuardedStack extends Required<DeclaredStack> {
   /** The user's own apps and the media apps, as `<namespace>/<name>`. */
   readonly apps: readonly string[];
+  /** The names of the releases that have `backup: false`. */
+  readonly chartsWithoutBackups: readonly string[];
   readonly restorer: string;
   /** Whether data gets backups. That still holds in the run that removes the last data. */
   readonly hasBackups: boolean;

@@ -151,12 +151,16 @@ export async function restoreLost(
   if (lost.size === 0) return isKnown;
   const stops = new Stops(cluster);
   const restore = () => replaceData(cluster, stops, [chart], lost);
-  const { outcomes, problem } = await stops.during([chart], restore, { isRestore: true });
-  await startAgain(cluster, stops, chart);
-  if (problem !== undefined)
+  const fail = (why: string): never => {
     throw new Error(
-      `${chart.name} has lost data, and its restore has failed: ${problem}\n→ fix that and run this again, or give the data up: bramble apps restore ${chart.name} --empty`,
+      `${chart.name} has lost the data of ${[...lost.keys()].map(claimOf).join(", ")}, and its restore has failed: ${why}\n→ fix that and run this again, or go on without that data: name the claim in releases.${chart.name}.backup.except`,
     );
+  };
+  const { outcomes, problem } = await stops
+    .during([chart], restore, { isRestore: true })
+    .catch((error: unknown) => fail((error as Error).message));
+  await startAgain(cluster, stops, chart);
+  if (problem !== undefined) fail(problem);
   for (const data of lost.keys()) {
     const { time = "", notes = [] } = outcomes.get(data.tag) ?? {};
     const line = `${chart.name}: the volume ${claimOf(data)} had lost its data, and is restored from the backup of ${time}`;

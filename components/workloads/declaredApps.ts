@@ -74,6 +74,9 @@ export function guardedStack(config: Config): GuardedStack {
     namespaces: [pods.postgres, pods.mariadb, ...workloads]
       .map(({ namespace }) => namespace)
       .concat(appsNamespace),
+    chartsWithoutBackups: workloads.flatMap(({ chart }) =>
+      chart && !chart.volume ? chart.name : [],
+    ),
     restorer: restorerNamespace(config),
     hasBackups: canBackUpApps(config),
     undoes: config.ops.undoFailedUpdates,

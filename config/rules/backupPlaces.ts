@@ -4,9 +4,10 @@ import { ownClaims } from "../apps/volumes";
 import { appBackupDestination, canBackUpApps, hasData } from "../derived";
 import { ignoredHosts } from "../keepers";
 import { manualPage } from "../problems/manual";
-import type { Problems } from "../problems/problems";
+import { type Problems, valueAt } from "../problems/problems";
 import type { Config } from "../schema";
 import { destinationKinds } from "../sections/destination";
+import { hasGrafanaVolume } from "../sections/grafana";
 import { ownReleases } from "../sections/releases";
 import { nfsExportOf } from "../sections/storage";
 
@@ -47,7 +48,8 @@ function* missingPlaceProblems(config: Config): Problems {
 }
 
 /** The volumes on the stack's NFS server that get backups. The media library gets none. */
-function backedUpOnNfs({ apps, media }: Config): string[] {
+function backedUpOnNfs(config: Config): string[] {
+  const { apps, media, platform } = config;
   const claims = [apps, media.enabled ? mediaRows(media) : {}]
     .flatMap((rows) => [...ownClaims(rows).values()])
     .filter(
@@ -56,7 +58,20 @@ function backedUpOnNfs({ apps, media }: Config): string[] {
     )
     .map(({ claim }) => claim);
   const hasSettings = media.enabled && media.storage.configClass === nfsClass;
-  return [...claims, ...(hasSettings ? ["the media apps' settings"] : [])];
+  const namesClass = (values: unknown) => JSON.stringify(values ?? {}).includes(`"${nfsClass}"`);
+  // Only the chart knows which claim a value is for, and it may be one that is left out.
+  const charts = ownReleases(config)
+    .filter(({ backup, values }) => backup?.except.length === 0 && namesClass(values))
+    .map(({ name }) => `the volumes of ${name}`);
+  const hasGrafana =
+    hasGrafanaVolume(platform) &&
+    namesClass(valueAt(platform.monitoring.values, ["grafana", "persistence"]));
+  return [
+    ...claims,
+    ...(hasSettings ? ["the media apps' settings"] : []),
+    ...charts,
+    ...(hasGrafana ? ["Grafana's volume"] : []),
+  ];
 }
 
 function* sameServerProblems(config: Config): Problems {
@@ -78,7 +93,7 @@ function* sameServerProblems(config: Config): Problems {
     ...(hasHosts && {
       choices: [
         {
-          effect: "keep the backups on the hosts, and none on that server",
+          effect: `keep the backups${isOwn ? "" : " and the snapshots of etcd"} on the hosts, and none on that server`,
           keys,
           value: undefined,
         },

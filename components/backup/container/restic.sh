@@ -86,8 +86,9 @@ refuse_outdated() {
 
 # Whether a chart has started on an empty folder, or on one from before its newest backup. The lack of that
 # backup's mark is not enough, because a program may delete the files that it does not know.
+# With `.bramble-keep`, the owner says that the new files are meant.
 is_lost() {
-  choose "$TAG" latest && ! was_given_up || return
+  [ ! -e "$config/.bramble-keep" ] && choose "$TAG" latest && ! was_given_up || return
   next_copy <"$work/chosen"
   has_files || return 0
   is_outdated || return
@@ -111,7 +112,7 @@ save() {
   [ ! -e "$stage" ] || [ "$(ls "$stage")" = found ] || lacks_data "the volume waits for its data"
   survey
   if [ -n "${UNGATED:-}" ] && is_lost; then
-    fail "not saved: the volume has lost the data of its backup of $time: pulumi up brings that back"
+    fail "not saved: the volume has lost the data of its backup of $time: pulumi up brings that back, unless you create the file .bramble-keep at the top of the volume"
   fi
   # The step before writes this file last, and not for an empty volume.
   if [ ! -e "$backup/excluded" ]; then

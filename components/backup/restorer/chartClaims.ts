@@ -62,11 +62,17 @@ function chartOf(claim: Claim, pods: readonly Pod[], charts: readonly ChartPatte
 }
 
 /** A network volume may attach to one host only, and SQLite's locks do not reach another host. */
-function beside({ metadata }: Pod) {
+function beside({ metadata, spec: { tolerations } }: Pod) {
   const labelSelector = { matchLabels: metadata.labels };
   const podAffinityTerm = { labelSelector, topologyKey: "kubernetes.io/hostname" };
   const preferred = [{ weight: 100, podAffinityTerm }];
-  return { podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: preferred } };
+  const podAffinity = { preferredDuringSchedulingIgnoredDuringExecution: preferred };
+  return { affinity: metadata.labels && { podAffinity }, tolerations };
+}
+
+function placementOf(cronJob: CronJob) {
+  const { affinity, tolerations } = templateOf(cronJob);
+  return { affinity, tolerations };
 }
 
 const named = (cronJobs: readonly CronJob[], name: string) =>
@@ -92,9 +98,8 @@ export function claimJobs({ cronJobs, claims, pods }: Seen) {
       .replaceAll(backupJobName(anyClaim), backupJobName(name))
       .replaceAll(anyClaim, name);
     const wanted = JSON.parse(json) as CronJob;
-    const user = podsWith(name, pods).find(({ metadata }) => metadata.labels);
-    const affinity = user ? beside(user) : live && templateOf(live).affinity;
-    Object.assign(templateOf(wanted), { affinity });
+    const [user] = podsWith(name, pods);
+    Object.assign(templateOf(wanted), user ? beside(user) : live && placementOf(live));
     Object.assign(wanted.metadata, {
       annotations: { ...wanted.metadata.annotations, [patternAnnotation]: checksum({ json }) },
       ownerReferences: [owner],
@@ -115,7 +120,7 @@ export async function keepClaimJobs(api: Api, seen: Seen): Promise<void> {
     else if (patternOf(live) === undefined) continue;
     else if (
       patternOf(live) !== patternOf(wanted) ||
-      !isDeepStrictEqual(templateOf(live).affinity, templateOf(wanted).affinity)
+      !isDeepStrictEqual(placementOf(live), placementOf(wanted))
     )
       await api(pathOf("cronjobs", namespace, name), "PUT", wanted).catch(console.error);
   }

@@ -5,11 +5,15 @@ import { tagOf, templateOf } from "../../../components/backup/restorer/jobs.ts";
 import { backupJobName } from "../../../components/backup/settings";
 import type { CronJob } from "../../../components/cluster/kinds.ts";
 import { lacksClaim } from "../../../components/cluster/resume/releases";
+import { refusedNewNames } from "../../../components/dataChecks/newReleaseNames";
+import { releaseType } from "../../../components/engine/past";
+import { checkRelease } from "../../../components/helm/checkRelease";
 import { claimsWithoutJob } from "../../../components/updates/charts";
 import { dataNamespaces } from "../../../components/workloads/backups";
 import { problemLine } from "../../../config/problems/problems";
 import { parseConfig } from "../../../config/read/parse";
 import { configSchema } from "../../../config/schema";
+import { ownReleases } from "../../../config/sections/releases";
 import { withChartClaims } from "../../../operations/apps/chartClaims";
 import { FakeApi } from "../../support/cluster/FakeApi";
 import { ownCluster } from "../../support/program";
@@ -49,6 +53,7 @@ class Namespace {
   pod(claimName: string, labels: Record<string, string>, phase = "Running") {
     const spec = {
       containers: [],
+      tolerations: [{ key: "slow", operator: "Exists" }],
       volumes: [{ name: "data", persistentVolumeClaim: { claimName } }],
     };
     return this.cluster.put("pods", {
@@ -94,6 +99,7 @@ describe("the claims of a chart", () => {
       ["pages", long].map((name) => [backupJobName(name), undefined]),
     );
     assert.match(JSON.stringify(jobs[0]), /"claimName":"pages".*"matchLabels":\{"app":"wiki"\}/);
+    assert.match(JSON.stringify(jobs[0]), /"tolerations":\[\{"key":"slow"/);
     assert.doesNotMatch(JSON.stringify(jobs), /_claim_/);
     await wiki.jobs();
     assert.deepEqual([wiki.writes, claimsWithoutJob(wiki.seen)], [2, []]);
@@ -149,6 +155,57 @@ describe("the claims of a chart", () => {
     assert.equal(await lacksClaim(wiki.api, { namespace }), true);
     wiki.claim("pages");
     assert.equal(await lacksClaim(wiki.api, { namespace }), false);
+  });
+
+  it("keep their release from getting another name or namespace", async () => {
+    const wiki = new Namespace();
+    const inputs = { name: "wiki", namespace, chart: ".bramble/charts/0a/wiki-1.0.0.tgz" };
+    const urn = "urn:pulumi:home::bramble::bramble:helm:OwnReleases$ChartRelease$Release::wiki";
+    const refused = (releases: object) =>
+      refusedNewNames(configSchema.parse({ ...ownCluster, releases }), wiki.api, [
+        { urn, type: releaseType, inputs },
+      ]);
+    assert.deepEqual(await refused({ docs: chart }), []);
+    wiki.claim("pages");
+    assert.deepEqual(await refused({ docs: chart }), [
+      "bramble:releases.docs: would start empty, and this run removes wiki from the namespace wiki, which has the same chart: keep that name and namespace, or remove wiki in a run of its own",
+    ]);
+    assert.equal((await refused({ wiki: { ...chart, namespace: "docs" } })).length, 1);
+    for (const releases of [{}, { wiki: chart, docs: chart }, { docs: { ...chart, chart: "wi" } }])
+      assert.deepEqual(await refused(releases), []);
+  });
+
+  it("need a user under `restricted`, but only in the release that has them", async () => {
+    const wiki = new Namespace();
+    const restricted = { ...chart, podSecurity: "restricted" };
+    const releases = ownReleases(wiki.deploy({ wiki: restricted, viewer: restricted }));
+    wiki.claim("pages");
+    const found = await Promise.all(releases.map((one) => checkRelease(wiki.api, one, false)));
+    assert.deepEqual(found, [
+      [
+        "bramble:releases.wiki.backup.user: 0 is not allowed under `restricted`: set the id of the user that owns the files",
+      ],
+      [],
+    ]);
+  });
+
+  it("are not backed up to the NFS server that has them", () => {
+    const ops = { appBackups: { nfs: { server: ownCluster.storage.nfs.server, path: "/copies" } } };
+    const values = { persistence: { storageClass: "nfs-client" } };
+    const grafana = { persistence: { storageClassName: "nfs-client" } };
+    const problemsOf = (more: object) =>
+      parseConfig({ ...ownCluster, media, ops, ...more })
+        .problems.map(problemLine)
+        .join();
+    assert.match(
+      problemsOf({ releases: { wiki: { ...chart, values } } }),
+      /both the volumes of wiki and/,
+    );
+    assert.match(
+      problemsOf({ platform: { monitoring: { values: { grafana } } } }),
+      /both Grafana's volume and/,
+    );
+    assert.equal(problemsOf({ releases: { wiki: { ...chart, values, backup: false } } }), "");
   });
 
   it("need a place for their backups, or the word that there are none", () => {

@@ -70,6 +70,19 @@ describe("the volume of a chart", () => {
   );
 
   it(
+    "keeps its new files if its owner says so, and is guarded again from then on",
+    on((bench) => {
+      saved(bench, "echo old >pages");
+      bench.lose();
+      setUp(bench);
+      bench.sh("touch $V/.bramble-keep");
+      assert.deepEqual(verdicts(bench), ["unchanged", "saved"]);
+      bench.lose();
+      assert.deepEqual(verdicts(bench), ["lost", "failed"]);
+    }),
+  );
+
+  it(
     "is not called whole while its backups cannot be read",
     on((bench) => {
       saved(bench, "echo old >pages");
