@@ -15,6 +15,7 @@ import { parseConfig } from "../../../config/read/parse";
 import { configSchema } from "../../../config/schema";
 import { ownReleases } from "../../../config/sections/releases";
 import { withChartClaims } from "../../../operations/apps/chartClaims";
+import { ownersIn, relationOf } from "../../../operations/apps/removed/owners";
 import { FakeApi } from "../../support/cluster/FakeApi";
 import { ownCluster } from "../../support/program";
 
@@ -206,6 +207,17 @@ describe("the claims of a chart", () => {
       /both Grafana's volume and/,
     );
     assert.equal(problemsOf({ releases: { wiki: { ...chart, values, backup: false } } }), "");
+  });
+
+  it("are known to `apps delete` by their namespace, unless charts have shared it", () => {
+    const present = configSchema.parse({ ...ownCluster, media });
+    const relation = (releases: object, tag: string) => {
+      const updates = [{ config: { "bramble:releases": { value: JSON.stringify(releases) } } }];
+      return relationOf(ownersIn(present, updates), "wiki", tag);
+    };
+    assert.equal(relation({ wiki: chart }, "releases.wiki.pages"), "owner");
+    assert.equal(relation({ wiki: chart }, "releases.wiki2.pages"), undefined);
+    assert.equal(relation({ wiki: chart, db: chart }, "releases.wiki.pages"), "possible");
   });
 
   it("need a place for their backups, or the word that there are none", () => {
