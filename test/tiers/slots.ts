@@ -79,7 +79,7 @@ export const slots: readonly Slot[] = [
     ...images(1, [tutorialImage]),
     maySkip: [/^tinyauth is in no package registry/],
   }),
-  of("pods")("shortest", 14, "shortest"),
+  of("pods")("shortest", 18, "shortest"),
   of("pods")("slow-api", 7, "slow-api"),
   of("pods")("upgrade", 8, "upgrade", { maySkip: [needsLaterK3s] }),
   oneServer("dead-host", 11, "dead-host"),
