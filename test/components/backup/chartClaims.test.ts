@@ -3,7 +3,7 @@ import { renderVerify } from "../../../components/backup/renderJobs";
 import { keepClaimJobs, type Seen } from "../../../components/backup/restorer/chartClaims.ts";
 import { tagOf, templateOf } from "../../../components/backup/restorer/jobs.ts";
 import { backupJobName } from "../../../components/backup/settings";
-import type { CronJob } from "../../../components/cluster/kinds.ts";
+import type { Claim, CronJob, Pod } from "../../../components/cluster/kinds.ts";
 import { lacksClaim } from "../../../components/cluster/resume/releases";
 import { refusedNewNames } from "../../../components/dataChecks/newReleaseNames";
 import { releaseType } from "../../../components/engine/past";
@@ -64,11 +64,12 @@ class Namespace {
     });
   }
 
-  get seen() {
-    const [cronJobs, claims, pods] = ["cronjobs", "persistentvolumeclaims", "pods"].map((kind) =>
-      structuredClone(this.cluster.all(kind)),
-    );
-    return { cronJobs, claims, pods } as unknown as Seen;
+  get seen(): Seen {
+    return structuredClone({
+      cronJobs: this.cluster.all<CronJob>("cronjobs"),
+      claims: this.cluster.all<Claim>("persistentvolumeclaims"),
+      pods: this.cluster.all<Pod>("pods"),
+    });
   }
 
   /** The backup jobs after a round of the restorer. */
